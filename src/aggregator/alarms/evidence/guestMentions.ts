@@ -23,23 +23,29 @@ export function namedVmids(text: string): number[] {
   return [...text.matchAll(vmidPattern)].map((match) => Number(match.slice(1).find(Boolean)));
 }
 
+/** Returns the process IDs that a text names. */
+export function namedPids(text: string): number[] {
+  return [...text.matchAll(pidPattern)].map(([, pid]) => Number(pid));
+}
+
 /** Returns the guests of each line. A line that names only a process gets the guest with which another line names it. */
 export function guestsOfLines(lines: readonly JournalLine[]): (readonly number[])[] {
   const named = lines.map(({ message }) => namedVmids(message));
-  const pidsIn = (message: string): number[] =>
-    [...message.matchAll(pidPattern)].map(([, pid]) => Number(pid));
   const byPid = new Map<number | null, readonly number[]>();
   lines.forEach(({ message, pid }, index) => {
     const vmids = named[index] ?? [];
     if (new Set(vmids).size !== 1) return;
     // A task's worker serves one guest, and its ID starts with the worker's process ID.
     const worker = /\bUPID:[^:]*:([\dA-F]{8}):/.exec(message)?.[1];
-    for (const each of [...pidsIn(message), ...(worker === undefined ? [] : [Number.parseInt(worker, 16)])])
+    for (const each of [
+      ...namedPids(message),
+      ...(worker === undefined ? [] : [Number.parseInt(worker, 16)]),
+    ])
       if (each !== pid || worker !== undefined) byPid.set(each, vmids);
   });
   return lines.map(({ pid, message }, index) =>
     named[index]?.length
       ? named[index]
-      : ([pid, ...pidsIn(message)].map((each) => byPid.get(each)).find(Boolean) ?? []),
+      : ([pid, ...namedPids(message)].map((each) => byPid.get(each)).find(Boolean) ?? []),
   );
 }

@@ -2,7 +2,7 @@ import { plainText } from '../../../base/text.ts';
 import type { LogExcerpt } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { JournalLine } from '../../../pve/journal.ts';
 import { statesFailure } from '../../../pve/replicationLog.ts';
-import { guestsOfLines } from './guestMentions.ts';
+import { guestsOfLines, namedPids } from './guestMentions.ts';
 
 /**
  * Selects the lines to quote by their time, their subject, their priority and their novelty. It knows no particular error,
@@ -26,6 +26,11 @@ export interface LineSubject {
 export interface RankedLine extends TimedLine {
   readonly isOwn: boolean;
   readonly rank: number;
+}
+
+interface OwnedLine {
+  readonly line: TimedLine;
+  readonly owner: string | null;
 }
 
 const ranks = { ownFailure: 0, failureBeside: 1, own: 2, beside: 3, unusual: 4, routine: 5 };
@@ -73,8 +78,9 @@ export function rankLines(
     return { line, owner };
   });
   const neighbors = nearestOwners(period);
+  const foreign = findForeignReports(period);
   return period.flatMap(({ line, owner }, index) => {
-    const neighbor = neighbors[index];
+    const neighbor = foreign.has(line) ? 'other' : neighbors[index];
     // The task itself is reported with its log.
     if ((owner ?? neighbor) === 'other' || /(?:\b(?:starting|end) task|:) UPID:/.test(line.message))
       return [];
@@ -155,10 +161,21 @@ function mentions({ program, message }: JournalLine, name: string): boolean {
   );
 }
 
+/** Returns the lines of the kernel's reports about another guest's process. Such a report names the process at its end. */
+function findForeignReports(entries: readonly OwnedLine[]): Set<TimedLine> {
+  const found = new Set<TimedLine>();
+  let end: OwnedLine | undefined;
+  for (const entry of entries.toReversed()) {
+    const { line, owner } = entry;
+    if (line.program !== 'kernel') continue;
+    if (owner !== null && namedPids(line.message).length > 0) end = entry;
+    else if (end?.owner === 'other' && end.line.atMs - line.atMs <= besideMs) found.add(line);
+  }
+  return found;
+}
+
 /** Returns for each line the owner of the closest line that has one, if that was logged at about the same time. */
-function nearestOwners(
-  entries: readonly { readonly line: TimedLine; readonly owner: string | null }[],
-): (string | null)[] {
+function nearestOwners(entries: readonly OwnedLine[]): (string | null)[] {
   const sweep = (indexes: readonly number[]): number[] => {
     const found: number[] = [];
     let last = -1;

@@ -73,6 +73,17 @@ describe('the lines that evidence quotes', () => {
     );
   });
 
+  it("omit the start of the kernel's report about another guest, although it is closer to the subject", () => {
+    const own = 'systemd[1]: 101.scope: Deactivated.';
+    const report = (vmid: number): Entry[] => [
+      [390, 'kernel: kvm invoked oom-killer', true],
+      [390, 'kernel: Mem-Info:', true],
+      [391, `kernel: oom-kill:task_memcg=/qemu.slice/${vmid}.scope,task=kvm,pid=77,uid=0`],
+    ];
+    assert.deepEqual(select(vm101, [390, own], ...report(102)), [own]);
+    assert.ok(select(vm101, [390, own], ...report(101)).includes('kernel: kvm invoked oom-killer'));
+  });
+
   it('omit a QEMU process that cannot be assigned to the guest', () => {
     assert.deepEqual(select(vm101, [390, 'QEMU[7]: kvm: assertion failed', true]), []);
   });
