@@ -9,6 +9,7 @@ const phone = {
   type: 'ntfy',
   url: 'https://receiver.invalid/topic',
   minSeverity: 'warning',
+  groupMessages: true,
 } as const;
 const limitedKey = 'key-that-is-limited-to-the-spare-cluster';
 
@@ -68,6 +69,22 @@ describe('the messages of a phone about two simulated clusters', function () {
       'resolved originalReturned',
     ]);
   });
+
+  for (const [cycles, count] of [
+    [1, 2],
+    [5, 6],
+  ] as const)
+    it(`are ${count} for ${cycles} power failures of a host, and name its restart`, async () => {
+      site = new Site({ nodes: 1, guests: 2 });
+      site.config.notifications = { channels: [phone] };
+      await site.start();
+      await site.run(90_000);
+      for (let cycle = 0; cycle < cycles; cycle += 1)
+        for (const isOn of [false, true]) await setPower(site, isOn, site.nodes, 180_000);
+      await site.run(35 * 60_000);
+      assert.equal(site.messageCount, count, sent('unreachable', 'nodeRestarted').join());
+      assert.deepEqual(site.sent[1]?.restartedNodes, site.nodes);
+    });
 
   it('include the advisories of both in one message once the channel opts in, and only once', async () => {
     site = new Site({ nodes: 1, guests: 2 });

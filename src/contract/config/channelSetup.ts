@@ -41,7 +41,7 @@ const tokenFields: Partial<Record<ChannelType, ChannelField>> = {
 };
 
 /**
- * Returns a channel that is named after its type.
+ * Returns a channel that is named after its type. If people read it, it groups the messages about one event.
  *
  * @param needsUrl whether to ask for the URL. By default, a service with a public address uses that.
  */
@@ -54,7 +54,7 @@ export async function buildChannel(
     const { smtp, secrets } = await read('smtpUrl', toSmtp);
     const from = await read('from', toMailbox);
     const to = await read('to', (text) => text.split(/[,;]/).map((part) => toMailbox(part.trim())));
-    return { config: { name: type, type, smtp, from, to }, secrets };
+    return { config: { name: type, type, smtp, from, to, groupMessages: true }, secrets };
   }
   const secrets: Record<string, string> = {};
   const addSecret = (suffix: string, value: string): string => {
@@ -67,6 +67,7 @@ export async function buildChannel(
   const fields = {
     ...(url !== null && { urlEnv: addSecret('URL', url) }),
     ...(tokenField && { tokenEnv: addSecret('TOKEN', await read(tokenField, toToken)) }),
+    ...(isReadByPeople(type, url) && { groupMessages: true }),
   };
   if (type === 'telegram')
     return { config: { name: type, type, ...fields, chatId: await read('chatId', toChatId) }, secrets };
@@ -93,6 +94,11 @@ export function withInlineSecrets({ config, secrets }: NewChannel): ChannelInput
       ),
     ) as T;
   return config.type === 'email' ? { ...config, smtp: inline(config.smtp) } : inline(config);
+}
+
+function isReadByPeople(type: ChannelType, url: string | null): boolean {
+  if (type === 'webhook') return url !== null && new URL(url).hostname === 'hooks.slack.com';
+  return type !== 'pagerduty' && type !== 'alertmanager';
 }
 
 function toToken(text: string): string {

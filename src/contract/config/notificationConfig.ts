@@ -69,7 +69,7 @@ const channelFields = {
     .boolean()
     .optional()
     .describe(
-      'Sends one message for the related alarms of one event. Default: `true`, except for a `webhook` that is not at `hooks.slack.com`. It has no effect on `pagerduty` and `alertmanager`.',
+      'Sends one message for the related alarms of one event. It has no effect on `pagerduty` and `alertmanager`. Default: `false`.',
     ),
 };
 

@@ -43,7 +43,8 @@ export class ChannelTrial {
   async start(settings: ChannelSettings = {}, store = this.store): Promise<void> {
     await this.#service?.dispose();
     this.#service = this.fleet.createAggregator(store, () => this.channel).service;
-    const config = { ...channelConfig('ops'), type: 'ntfy', ...settings } as ResolvedChannel;
+    const phone = { type: 'ntfy', groupMessages: settings.type === undefined };
+    const config = { ...channelConfig('ops'), ...phone, ...settings } as ResolvedChannel;
     await this.#service.update({ channels: [config], heartbeat: null });
     await this.clock.advance(10_000);
   }

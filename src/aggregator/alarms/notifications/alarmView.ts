@@ -18,8 +18,8 @@ export interface AlarmView {
   hasCluster(key: string): boolean;
   /** Whether a guest of an ended alarm has left the backup job or storage that the alarm was about. */
   hasLeftBackupTarget(alarm: FleetAlarm): boolean;
-  /** Whether a cluster has several nodes, and none is known to have been up since before a time. */
-  hasBootedSince(cluster: string, epochMs: number): boolean;
+  /** Whether a cluster has at least `minNodes` nodes, and none is known to have been up since before a time. */
+  hasBootedSince(cluster: string, epochMs: number, minNodes: number): boolean;
   /** Returns the poll interval of the clusters. */
   pollIntervalMs(): number;
   /** Whether an alarm must wait, because this process has only just woken up or regained contact. */

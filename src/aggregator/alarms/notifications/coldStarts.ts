@@ -12,7 +12,6 @@ const restartCheckMs = 45_000;
  * dead and its guests are down, which needs no action. Times are monotonic.
  */
 export class ColdStarts {
-  readonly #hasBootedSince: (cluster: string, epochMs: number) => boolean;
   /** When each cluster responded again after its last incident. */
   readonly #returns = new Map<string, { readonly atMs: number; readonly lostAtEpochMs: number }>();
   /** The alarms about the restarts of single nodes, which the incident has covered. */
@@ -20,12 +19,13 @@ export class ColdStarts {
   /** The clusters that are starting, and still have alarms from that. */
   readonly #starting = new Set<string | null>();
 
-  constructor(hasBootedSince: (cluster: string, epochMs: number) => boolean) {
-    this.#hasBootedSince = hasBootedSince;
-  }
-
   /** @param announced the alarms of the open incidents. */
-  update(active: readonly FleetAlarm[], announced: readonly FleetAlarm[], nowMs: number): void {
+  update(
+    active: readonly FleetAlarm[],
+    announced: readonly FleetAlarm[],
+    nowMs: number,
+    hasBootedSince: (cluster: string, epochMs: number) => boolean,
+  ): void {
     const outages = announced.filter(({ kind }) => kind === 'unreachable');
     for (const { id, cluster, sinceMs } of outages) {
       if (cluster === null) continue;
@@ -37,7 +37,7 @@ export class ColdStarts {
       if (!active.some((alarm) => alarm.id === id)) this.#restartIds.delete(id);
     this.#starting.clear();
     for (const [cluster, { atMs, lostAtEpochMs }] of this.#returns) {
-      if (nowMs - atMs > maxStartMs || !this.#hasBootedSince(cluster, lostAtEpochMs)) continue;
+      if (nowMs - atMs > maxStartMs || !hasBootedSince(cluster, lostAtEpochMs)) continue;
       const isOpen = outages.some((outage) => outage.cluster === cluster);
       const own = active.filter((other) => other.cluster === cluster);
       const isRestartKnown = own.some(({ kind }) => kind === 'nodeRestarted');

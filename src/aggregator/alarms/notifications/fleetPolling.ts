@@ -28,10 +28,10 @@ export function createFleetPolling(
       const index = collector.backups(alarm.cluster ?? '')?.reader.index();
       return alarm.guests.some(({ vmid }) => index?.hasLeftTarget(vmid, target));
     },
-    hasBootedSince(key, epochMs) {
+    hasBootedSince(key, epochMs, minNodes) {
       const nodes = collector.records(key)?.nodes ?? [];
       return (
-        nodes.length > 1 &&
+        nodes.length >= minNodes &&
         nodes.every(
           ({ online, uptimeSeconds, statistics }) =>
             online === false ||

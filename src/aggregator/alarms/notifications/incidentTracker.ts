@@ -81,7 +81,7 @@ export class IncidentTracker {
   readonly #clock: Clock;
   readonly #createdAtMs: number;
   readonly #outages = new Outages();
-  readonly #coldStarts = new ColdStarts((cluster, epochMs) => this.#view.hasBootedSince(cluster, epochMs));
+  readonly #coldStarts = new ColdStarts();
   readonly #rateLimit = new AlarmRateLimit();
   readonly #hostFlaps = new HostFlaps();
   readonly #advisories: AdvisoryTracker;
@@ -146,10 +146,13 @@ export class IncidentTracker {
       this.#clock.now(),
     );
 
+    // The evidence of a single host's restart needs that alarm's own message.
+    const minNodes = isGrouping && !filter.evidence ? 1 : 2;
     this.#coldStarts.update(
       alarms,
       open.flatMap(({ alarm, isOnlyMentioned }) => (isOnlyMentioned ? [] : alarm)),
       nowMs,
+      (cluster, epochMs) => this.#view.hasBootedSince(cluster, epochMs, minNodes),
     );
     for (const [id, { untilMs }] of this.#explained) if (untilMs <= nowMs) this.#explained.delete(id);
     for (const cause of alarms.filter((alarm) => meetsSeverity(alarm, filter.minSeverity)))

@@ -40,7 +40,9 @@ export function announcesEnd(
   alarm: FleetAlarm,
   channel: Pick<ChannelFilter, 'type' | 'groupMessages'>,
 ): boolean {
-  const isMisleading = ['approvalWaiting', 'failoverDataLost', 'nodeReturned'].includes(alarm.kind);
+  const isMisleading =
+    ['approvalWaiting', 'failoverDataLost', 'nodeReturned'].includes(alarm.kind) ||
+    (alarm.kind === 'nodeRestarted' && channel.groupMessages === true);
   return !isSingleEvent(alarm) && (!isMisleading || tracksIncidents(channel));
 }
 

@@ -88,7 +88,7 @@ export class NotificationService {
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),
-      hasBootedSince: (key, epochMs) => polling.hasBootedSince(key, epochMs),
+      hasBootedSince: (key, epochMs, minNodes) => polling.hasBootedSince(key, epochMs, minNodes),
       hasCluster: (key) => polling.hasCluster(key),
       pollIntervalMs: () => polling.pollIntervalMs(),
       isTooEarly: (alarm) => this.#connectivity.isTooEarly(alarm),

@@ -52,7 +52,7 @@ export interface ChannelFilter {
   readonly advisories?: boolean;
   /** Default: `false`. */
   readonly evidence?: boolean;
-  /** Default: see {@link groupsMessages}. */
+  /** Default: `false`. */
   readonly groupMessages?: boolean;
 }
 
@@ -66,7 +66,7 @@ export function tracksIncidents({
 
 /** Whether a channel gets one message for the related alarms of one event, instead of every start and end. */
 export function groupsMessages(filter: ChannelFilter): boolean {
-  return !tracksIncidents(filter) && filter.groupMessages !== false;
+  return !tracksIncidents(filter) && filter.groupMessages === true;
 }
 
 /** Whether a channel receives the alarms of a cluster. `null` stands for the aggregator itself. */
@@ -155,8 +155,7 @@ function resolveChannel(channel: ChannelConfig, path: string, resolver: Resolver
     resolver.report(configFileMessages.ntfyTopicMissing({ path }));
   if (type === 'gotify' && target.token === null && parsed?.searchParams.has('token') === false)
     resolver.report(configFileMessages.gotifyTokenMissing({ path }));
-  const isSlack = type === 'webhook' && parsed?.hostname === 'hooks.slack.com';
-  return { ...(isSlack && { groupMessages: true }), ...filter, type, target };
+  return { ...filter, type, target };
 }
 
 function resolveRecipient(

@@ -7,6 +7,7 @@ import {
 } from '../../../../../src/aggregator/changes/notices/approvalNotice.ts';
 import { resolveConfig } from '../../../../../src/aggregator/config/config.ts';
 import { parseConfig } from '../../../../../src/aggregator/config/parseConfig.ts';
+import { buildChannel } from '../../../../../src/contract/config/channelSetup.ts';
 import type { FleetAlarm } from '../../../../../src/contract/model/alarms/fleetAlarm.ts';
 import { ChannelTrial } from '../../../../support/notifications/channelTrial.ts';
 import { nodeAlarm } from '../../../../support/notifications/fakeFleet.ts';
@@ -32,18 +33,30 @@ describe('the messages about one event', () => {
     trial = new ChannelTrial();
   });
 
-  it('are grouped for people, but not for programs and pagers', () => {
+  it('are grouped only if a channel opts in, and never for a pager', () => {
     const url = 'https://receiver.invalid/topic';
     const channels = [
       { type: 'ntfy', url },
       { type: 'webhook', url: 'https://hooks.slack.com/services/a' },
       { type: 'webhook', url, groupMessages: true },
       { type: 'webhook', url },
-      { type: 'ntfy', url, groupMessages: false },
+      { type: 'ntfy', url, groupMessages: true },
       { type: 'alertmanager', url, groupMessages: true },
     ].map((channel, index) => ({ ...channel, name: `c${index}` }));
     const { notifications } = resolveConfig(parseConfig({ clusters: [], notifications: { channels } }), {});
-    assert.deepEqual(notifications.channels.map(groupsMessages), [true, true, true, false, false, false]);
+    assert.deepEqual(notifications.channels.map(groupsMessages), [false, false, true, false, true, false]);
+  });
+
+  it('are grouped in a new channel for people', async () => {
+    for (const [type, host, expected] of [
+      ['ntfy', 'receiver.invalid', true],
+      ['webhook', 'hooks.slack.com', true],
+      ['webhook', 'receiver.invalid', undefined],
+      ['alertmanager', 'receiver.invalid', undefined],
+    ] as const) {
+      const { config } = await buildChannel(type, async (_field, parse) => parse(`https://${host}/a`));
+      assert.equal(config.groupMessages, expected, `${type} at ${host}`);
+    }
   });
 
   describe('of an approval request', () => {
@@ -81,8 +94,8 @@ describe('the messages about one event', () => {
     }
 
     for (const [settings, count] of [
-      [{ type: 'ntfy' }, 12],
-      [{ type: 'ntfy', groupMessages: false }, 18],
+      [{ type: 'ntfy', groupMessages: true }, 12],
+      [{ type: 'ntfy' }, 18],
       [{ type: 'webhook' }, 24],
     ] as const)
       it(`are ${count} for six requests with ${JSON.stringify(settings)}`, async () => {
