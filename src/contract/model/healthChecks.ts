@@ -167,6 +167,11 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Those of `returnedOriginals` whose copy cannot be checked.'),
+  originalsStayingOff: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The guests that were recovered elsewhere, and were last read without Start at boot.'),
   lostGuests: z
     .array(lostGuestSchema)
     .optional()

@@ -1,23 +1,34 @@
 import { joinSentences } from '../../base/text.ts';
+import { operations } from '../../contract/operate/operations.ts';
+import { blockerMessage } from '../../contract/operate/preconditions.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { Alarm } from './alarm.ts';
 import { evidenceMessages as messages } from './evidence/evidenceMessages.ts';
+import { stripConnectionId } from './fleetAlarms.ts';
 import { vmidOf } from './guestNames.ts';
 
-/** Keeps an alarm from offering a remedy that has just changed nothing. */
+/** Keeps an alarm from offering a remedy that has just changed nothing, or that needs an offline node. */
 
 /** An attempt that another one would only repeat. */
 export type FutileAttempt = { readonly reason: string } & (
   | {
-      readonly kind: 'operate';
+      /** If an operation is futile, so is its command for `root`, but not the reverse. */
+      readonly kind: 'operate' | 'rootCommand';
       readonly operation: string;
       readonly vmid: number;
       /** The job or the storage that it has named. */
       readonly place: string | undefined;
     }
   | { readonly kind: 'freeSpace'; readonly storage: string; readonly node: string | null }
-  | { readonly kind: 'recoverGuests' | 'recoverFromBackups' }
+  | {
+      readonly kind: 'recoverGuests';
+      /** The guests of which it found no backup. */
+      readonly vmids: readonly number[];
+      /** Whether the plan has a command that attaches a further storage. */
+      readonly canAttach: boolean;
+    }
+  | { readonly kind: 'recoverFromBackups' }
 );
 
 /** The result of one step, from a check or a run. */
@@ -42,22 +53,43 @@ export function withoutFutileRemedies(
   alarm: Alarm,
   attempts: readonly FutileAttempt[],
 ): Alarm {
-  if (attempts.length === 0) return alarm;
   let note: string | null = null;
   const actions = alarm.actions.map((button): ActionButton => {
-    const matches = attempts.filter((attempt) => repeats(entry, alarm, button, attempt));
-    const [first] = matches;
+    const obstacles = [
+      ...findOfflineGuests(entry, button),
+      ...attempts
+        .filter((attempt) => repeats(entry, alarm, button, attempt))
+        .map((attempt) => ({
+          vmid: 'vmid' in attempt ? attempt.vmid : null,
+          text: messages.wasFutile({ remedy: button.label.replace(/…$/, ''), reason: attempt.reason }),
+        })),
+    ];
+    const [first] = obstacles;
     if (first === undefined) return button;
-    note ??= messages.wasFutile({ remedy: button.label.replace(/…$/, ''), reason: first.reason });
+    note ??= first.text;
     const { action } = button;
     if (action.kind === 'operate' || action.kind === 'rootCommand') {
-      const vmids = matches.map((attempt) => attempt.kind === 'operate' && attempt.vmid);
-      const ids = action.ids.filter((id) => !vmids.includes(vmidOf(id)));
+      const vmids = new Set(obstacles.map(({ vmid }) => vmid));
+      const ids = action.ids.filter((id) => !vmids.has(vmidOf(id)));
       if (ids.length > 0) return { ...button, action: { ...action, ids } };
     }
     return { ...button, isPremature: true, isFutile: true };
   });
   return note === null ? alarm : { ...alarm, actions, nextStep: joinSentences(note, alarm.nextStep) };
+}
+
+/** Returns the guests for which a button's operation needs a node that is offline. */
+function findOfflineGuests({ record, connection }: ClusterEntry, { action }: ActionButton) {
+  if (action.kind !== 'operate' && action.kind !== 'rootCommand') return [];
+  if (operations[action.operation].preconditions.needsNode !== true) return [];
+  const { store } = connection.connection;
+  return action.ids.flatMap((id) => {
+    const guest = store.list('guests').get(stripConnectionId(id, connection.id));
+    const node = guest && store.list('nodes').get(`node:${record.key}/${guest.node}`);
+    return guest && node?.online === false
+      ? { vmid: guest.vmid, text: blockerMessage({ code: 'node_offline', node: node.name }, guest) }
+      : [];
+  });
 }
 
 function repeats(
@@ -68,8 +100,9 @@ function repeats(
 ): boolean {
   switch (attempt.kind) {
     case 'operate':
+    case 'rootCommand':
       return (
-        (action.kind === 'operate' || action.kind === 'rootCommand') &&
+        (action.kind === attempt.kind || action.kind === 'rootCommand') &&
         action.operation === attempt.operation &&
         // A backup may still work on the storage that the user will choose.
         (placeOf(action.options) ?? (action.operation === 'backup' ? undefined : attempt.place)) ===
@@ -84,11 +117,13 @@ function repeats(
     case 'recoverFromBackups':
       return action.kind === attempt.kind;
     case 'recoverGuests':
-      // A known backup only needs its storage attached, and the plan says how.
       return (
         action.kind === 'recoverGuests' &&
         alarm.kind === 'guestsLost' &&
-        record.checks?.lostGuests?.every(({ hasKnownBackup }) => !hasKnownBackup) === true
+        record.checks?.lostGuests?.every(
+          ({ vmid, hasKnownBackup }) =>
+            attempt.vmids.includes(vmid) && !(hasKnownBackup && attempt.canAttach),
+        ) === true
       );
   }
 }

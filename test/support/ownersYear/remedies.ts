@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Attention } from '../../../src/contract/attentionRoutes.ts';
+import { approvalRequired, isReplicaAction } from '../../../src/contract/intent/replicaActions.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import { defaultBackupSchedule } from '../../../src/contract/operate/guest/backupJobs.ts';
@@ -7,14 +8,16 @@ import { type StepCheck, toWireStep } from '../../../src/contract/operate/operat
 import { keepAll } from '../../../src/contract/operate/retention.ts';
 import { newJobChange, proposalOf } from '../../../src/ui/operations/jobChanges.ts';
 import { recoverySteps } from '../../../src/ui/operations/recovery.ts';
+import { requestsPath } from '../alarmLifecycle/freeSpace.ts';
 import { operate } from '../alarmLifecycle/operate.ts';
 import { previewRetention } from '../alarmLifecycle/retention.ts';
 import { rootCommandFor } from '../alarmLifecycle/rootCommand.ts';
 import { parseCommand } from '../parseCommand.ts';
 import { retire } from '../recovery/recover.ts';
-import { changeJob, freeSpace, recoverGuests } from './actions.ts';
+import { approve, changeJob, freeSpace, recoverGuests } from './actions.ts';
 import { type OwnedSite, Refusal } from './ownedSite.ts';
 import { insist, requireSuccess } from './rights.ts';
+import { listInstances } from './siteTruth.ts';
 
 /** A row of the list of problems, with its first remedy. */
 export interface Problem {
@@ -115,10 +118,24 @@ async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): P
       ? []
       : vmids.map((vmid) => ({ verb: followUp, vmid, options: { storage: options.storage } }))),
   ];
-  if (verb === 'backup' && vmids.length > 1 && (await hasWarning(site, cluster, steps))) {
+  if (
+    verb === 'backup' &&
+    vmids.length > 1 &&
+    (await checkSteps(site, cluster, steps)).some(({ notes }) => notes?.length)
+  ) {
     site.story.add('action', 'After a warning, chooses a storage for each guest.');
     for (const vmid of vmids) await runOperation(site, cluster, { ...remedy, vmids: [vmid] });
     return;
+  }
+  if (!asRoot && isReplicaAction(verb ?? '') && vmids.length === 1) {
+    // As `proxbox` does, the owner creates the request that the check asks for.
+    const [check] = await checkSteps(site, cluster, steps);
+    const found = listInstances([site.cluster(cluster)]).find(({ guest }) => guest.vmid === vmids[0]);
+    if (check?.reason === approvalRequired && found !== undefined) {
+      const { vmid, type: kind } = found.guest;
+      const request = { cluster, vmid, kind, node: found.node, action: verb, target: options.target };
+      return approve(site, await site.request('POST', requestsPath, request));
+    }
   }
   if (!asRoot) return void requireSuccess(await operate(site, steps, cluster));
   const reply = await rootCommandFor(site, steps, cluster);
@@ -128,12 +145,12 @@ async function runOperation(site: OwnedSite, cluster: string, remedy: Remedy): P
   if (refused !== undefined) throw new Refusal(refused.message ?? '');
 }
 
-async function hasWarning(site: OwnedSite, cluster: string, steps: readonly object[]): Promise<boolean> {
+async function checkSteps(site: OwnedSite, cluster: string, steps: readonly object[]): Promise<StepCheck[]> {
   const { results } = await site.request<{ results: StepCheck[] }>('POST', '/operate/check', {
     cluster,
     steps,
   });
-  return results.some(({ notes }) => notes?.length);
+  return results;
 }
 
 async function firstChoice(site: OwnedSite, path: string): Promise<string> {

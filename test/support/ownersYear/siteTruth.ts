@@ -63,7 +63,7 @@ export function fingerprintOf(clusters: readonly SimulatedCluster[]): string {
       guest.snapshots.size,
     ]),
     clusters.map(({ actualState: { volumes, backupJobs, replications, nodes, store } }) => [
-      [...volumes.all].map(({ volid }) => volid).sort(),
+      [...volumes.all].map(({ volid, backup }) => `${volid} ${backup?.isProtected}`).sort(),
       backupJobs,
       replications.map(({ guest, target, failCount }) => [guest, target, failCount > 0]),
       [...nodes.values()].map(({ power }) => power),

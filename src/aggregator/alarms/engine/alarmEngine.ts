@@ -88,7 +88,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#updated = disposables.add(new Emitter<AlarmUpdate>(logListenerError));
     this.onDidChange = this.#changed.event;
     this.onDidUpdate = this.#updated.event;
-    this.attempts = new RemedyAttempts(clock, (cluster) => {
+    this.attempts = new RemedyAttempts(collector, clock, (cluster) => {
       this.#clusters.get(cluster)?.invalidate();
       this.#scheduleEvaluation();
     });

@@ -2,11 +2,13 @@ import type { Clock } from '../../../base/clock.ts';
 import { plainText } from '../../../base/text.ts';
 import { hourMs } from '../../../base/units.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
+import { approvalRequired } from '../../../contract/intent/replicaActions.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { RecoveryChoices, RecoveryPlan } from '../../../contract/operate/recovery.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import { type FutileAttempt, placeOf, type StepResult } from '../../../domain/alarms/futileRemedies.ts';
+import type { FleetCollector } from '../../collect/collector.ts';
 
 /**
  * The failures that do not depend on the caller's rights or on the moment, by operation. Only a live read finds them, so
@@ -24,20 +26,29 @@ const lastingReasons: Readonly<Record<string, readonly string[]>> = {
 const memoryMs = hourMs;
 const maxAttempts = 500;
 
+type StoredAttempt = FutileAttempt & { readonly untilMs: number; readonly storages: string };
+
 /** Remembers the remedies that have changed nothing, in this process only. */
 export class RemedyAttempts {
   readonly #clock: Clock;
   readonly #changed: (cluster: string) => void;
-  readonly #attempts = new Map<string, Map<string, FutileAttempt & { readonly untilMs: number }>>();
+  readonly #attempts = new Map<string, Map<string, StoredAttempt>>();
+  readonly #collector: Pick<FleetCollector, 'records'>;
 
-  constructor(clock: Clock, changed: (cluster: string) => void) {
+  constructor(collector: Pick<FleetCollector, 'records'>, clock: Clock, changed: (cluster: string) => void) {
+    this.#collector = collector;
     this.#clock = clock;
     this.#changed = changed;
   }
 
   of(cluster: string): FutileAttempt[] {
     const nowMs = this.#clock.now();
-    return [...(this.#attempts.get(cluster)?.values() ?? [])].filter(({ untilMs }) => untilMs > nowMs);
+    const recent = [...(this.#attempts.get(cluster)?.values() ?? [])].filter(
+      ({ untilMs }) => untilMs > nowMs,
+    );
+    if (recent.length === 0) return recent;
+    const current = this.#backupStoragesOf(cluster);
+    return recent.filter(({ storages }) => storages === current);
   }
 
   recordStep(cluster: string, { operation, vmid, options, isSuccess, reason, message }: StepResult): void {
@@ -67,6 +78,22 @@ export class RemedyAttempts {
     });
   }
 
+  /** Also records that a command for `root` cannot replace an approval request, to which the operation itself leads. */
+  recordRootChecks(cluster: string, steps: readonly OperationStep[], checks: readonly StepCheck[]): void {
+    this.recordChecks(cluster, steps, checks);
+    steps.forEach(({ operation, vmid }, index) => {
+      const { reason, message } = checks[index] ?? {};
+      if (reason === approvalRequired && vmid != null)
+        this.#set(cluster, `${vmid} ${operation} root`, {
+          kind: 'rootCommand',
+          operation,
+          vmid,
+          place: undefined,
+          reason: plainText(message ?? '', 600),
+        });
+    });
+  }
+
   /** Records that no job or storage could be chosen for a guest. */
   recordChoices(cluster: string, operation: string, vmid: number, { choices }: OptionChoices): void {
     if (!Object.hasOwn(lastingReasons, operation)) return;
@@ -92,7 +119,7 @@ export class RemedyAttempts {
 
   recordPlan(
     { source, target, only, from_backups: isFromBackups }: RecoveryChoices,
-    { guests }: RecoveryPlan,
+    { guests, attach }: RecoveryPlan,
   ): void {
     if (source !== target || only !== undefined) return;
     const open = guests.filter(({ status }) => status !== 'recovered');
@@ -105,20 +132,38 @@ export class RemedyAttempts {
       );
       return;
     }
-    const hasNoBackup =
-      open.length > 0 &&
-      open.every(({ findings }) => findings.some(({ code }) => code === 'backup_not_found'));
+    const misses = open.filter(({ findings }) => findings.some(({ code }) => code === 'backup_not_found'));
     this.#set(
       source,
       'recovery',
-      hasNoBackup ? { kind: 'recoverGuests', reason: messages.noBackupFound() } : null,
+      misses.length === 0 || open.some(({ status }) => status === 'ready')
+        ? null
+        : {
+            kind: 'recoverGuests',
+            vmids: misses.map(({ vmid }) => vmid),
+            canAttach: attach.some(({ commands }) => commands.length > 0),
+            reason: messages.noBackupFound(),
+          },
     );
+  }
+
+  /** Returns a text that changes when a backup storage is added, mounted or enlarged, which can remove an obstacle. */
+  #backupStoragesOf(cluster: string): string {
+    return (this.#collector.records(cluster)?.storages ?? [])
+      .filter(({ content }) => content.includes('backup'))
+      .map(({ id, maxBytes }) => `${id} ${maxBytes?.toPrecision(2)}`)
+      .join();
   }
 
   #set(cluster: string, key: string, attempt: FutileAttempt | null): void {
     const attempts = this.#attempts.get(cluster) ?? new Map();
     if (!attempts.delete(key) && attempt === null) return;
-    if (attempt !== null) attempts.set(key, { ...attempt, untilMs: this.#clock.now() + memoryMs });
+    if (attempt !== null)
+      attempts.set(key, {
+        ...attempt,
+        untilMs: this.#clock.now() + memoryMs,
+        storages: this.#backupStoragesOf(cluster),
+      });
     for (const oldest of [...attempts.keys()].slice(0, -maxAttempts)) attempts.delete(oldest);
     this.#attempts.set(cluster, attempts);
     this.#changed(cluster);

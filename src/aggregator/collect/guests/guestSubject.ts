@@ -49,6 +49,7 @@ export const savedGuestsSchema = z.object({
   hungVms: vmidsSchema,
   returnedOriginals: vmidsSchema,
   replacedGuests: vmidsSchema,
+  originalsStayingOff: vmidsSchema,
   idleCopies: z.array(z.string()).catch([]),
   duplicateGuests: z.array(duplicateGuestSchema).catch([]),
 });
@@ -173,6 +174,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       ...(this.originals.withUnknownCopy.length > 0 && {
         originalsWithUnknownCopy: this.originals.withUnknownCopy,
       }),
+      ...(this.originals.stayingOff.length > 0 && { originalsStayingOff: this.originals.stayingOff }),
       // A key that is limited to this cluster must not learn the name of the other one.
       duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
     };
@@ -196,6 +198,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       duplicateGuests: this.#duplicates.duplicates,
       returnedOriginals: this.originals.vmids,
       replacedGuests: [...this.originals.replaced],
+      originalsStayingOff: this.originals.stayingOff,
       idleCopies: [...this.originals.idleCopies],
     };
   }
@@ -210,6 +213,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#duplicates.duplicates = saved.duplicateGuests;
     this.originals.vmids = saved.returnedOriginals;
     this.originals.replaced = new Set(saved.replacedGuests);
+    this.originals.stayingOff = saved.originalsStayingOff;
     this.originals.idleCopies = new Set(saved.idleCopies);
   }
 }

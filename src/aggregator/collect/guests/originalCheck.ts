@@ -20,6 +20,8 @@ export class OriginalCheck implements BackgroundCheck {
   withUnknownCopy: number[] = [];
   /** All originals whose copy is running, or was to stay stopped. The set is replaced when it changes. */
   replaced: ReadonlySet<number> = new Set();
+  /** Those of {@link replaced} that were last read without Start at boot. */
+  stayingOff: number[] = [];
   /** The copies that were last seen stopped or deleted. After a failback, their host is usually powered off. */
   idleCopies = new Set<string>();
   /** Reads the cluster's guests that were recovered elsewhere. */
@@ -58,6 +60,10 @@ export class OriginalCheck implements BackgroundCheck {
     );
     if (replaced.length !== this.replaced.size || replaced.some(({ vmid }) => !this.replaced.has(vmid)))
       this.replaced = new Set(replaced.map(({ vmid }) => vmid));
+    this.stayingOff = [...this.replaced].filter((vmid) => {
+      const settings = this.#settings.value(String(vmid));
+      return settings === null ? this.stayingOff.includes(vmid) : settings === 'staysOff';
+    });
     const returned = replaced
       .filter((original) => !this.idleCopies.has(copyKeyOf(original)))
       .filter((original) => this.#isActive(original, records) ?? this.vmids.includes(original.vmid));

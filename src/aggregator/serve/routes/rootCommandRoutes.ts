@@ -27,7 +27,7 @@ export function registerRootCommandRoutes(
         cluster,
         planRootCommand(cluster, body.steps, clock, intent?.preview.bind(intent)),
       );
-      attempts?.recordChecks(cluster.key, body.steps, planned.results);
+      attempts?.recordRootChecks(cluster.key, body.steps, planned.results);
       return planned;
     }),
   );

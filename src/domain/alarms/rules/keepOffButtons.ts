@@ -12,7 +12,10 @@ export function keepOffButtons(
   node: string,
   originals: readonly { readonly id: string }[],
 ): ActionButton[] {
-  const guests = originals.flatMap(({ id }) => input.source.guest(id) ?? []);
+  const { originalsStayingOff = [] } = input.entry.record.checks ?? {};
+  const guests = originals
+    .flatMap(({ id }) => input.source.guest(id) ?? [])
+    .filter(({ vmid }) => !originalsStayingOff.includes(vmid));
   const shellId = shellNodeOf(input, { kind: 'nodeLost', recordId: input.entry.id, guests: [] });
   if (guests.length === 0 || shellId === null) return [];
   const command = bootOffCommand(guests, node);

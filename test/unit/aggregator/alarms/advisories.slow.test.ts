@@ -84,6 +84,15 @@ describe('advisories', () => {
       assert.deepEqual((await site.request<Attention>('GET', '/fleet/attention')).items, []);
     });
 
+    it('offer a backup only for the guests whose node is online', async () => {
+      await loseBackups(100, 101);
+      const offered = async () =>
+        (await find('noBackup'))?.remedies?.find(({ verb }) => verb === 'backup')?.vmids;
+      assert.deepEqual(await offered(), [100, 101]);
+      await setPower(site, false, [site.node(1).name], 30_000);
+      assert.deepEqual(await offered(), [100]);
+    });
+
     it('keep their row if the listing fails before the storage is reported as offline', async () => {
       const available = editRows('resources', ({ type }) =>
         type === 'storage' ? { status: 'available' } : {},
