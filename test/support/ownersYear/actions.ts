@@ -6,7 +6,7 @@ import { documentToDiffs } from '../../../src/contract/intent/intentDocument.ts'
 import type { JobChange } from '../../../src/contract/intent/jobChange.ts';
 import { planReplySchema } from '../../../src/contract/intent/plan.ts';
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
-import type { RecoveryChoices, RecoveryPlan } from '../../../src/contract/operate/recovery.ts';
+import type { GuestChoices, RecoveryChoices, RecoveryPlan } from '../../../src/contract/operate/recovery.ts';
 import { parseWire } from '../../../src/contract/wireNames.ts';
 import { parseIntent } from '../../../src/ui/documents/parseIntent.ts';
 import { targetOf } from '../../../src/ui/flows/approvals/requestExecution.ts';
@@ -115,7 +115,7 @@ export async function approve(site: OwnedSite, request: ApprovalRequest): Promis
 /** Runs the recovery as it is proposed, and again if a guest lacks something that a further right would give it. */
 export function recoverGuests(site: OwnedSite, choices: RecoveryChoices): Promise<void> {
   return insist(site, choices.target, async () => {
-    const plan = await planWithoutDeleted(site, choices);
+    const plan = await planWithDecisions(site, choices);
     const findings = [...plan.blockers, ...plan.guests.flatMap((guest) => guest.findings)];
     const texts = [...new Set(findings.map(({ code, message }) => `${message} (${code})`)), ...plan.warnings];
     if (plan.blockers.length > 0 || !plan.guests.some(({ status }) => status === 'ready'))
@@ -130,13 +130,18 @@ export function recoverGuests(site: OwnedSite, choices: RecoveryChoices): Promis
   });
 }
 
-/** A recovery from backups includes guests that were deleted on purpose. The owner leaves out those that the plan marks. */
-async function planWithoutDeleted(site: OwnedSite, choices: RecoveryChoices): Promise<RecoveryPlan> {
+/** The owner leaves out the guests that may have been deleted. If surviving disks block all others, the owner chooses their backups. */
+async function planWithDecisions(site: OwnedSite, choices: RecoveryChoices): Promise<RecoveryPlan> {
   const plan = await planFor(site, choices);
-  const marked = plan.guests.filter(({ findings }) => findings.some(({ code }) => code === 'may_be_deleted'));
-  if (marked.length === 0) return plan;
-  site.story.add('action', `Leaves out ${marked.map(({ vmid }) => vmid).join(', ')}, which may be deleted.`);
-  const guests = marked.map(({ vmid, key }) => ({ vmid, ...(key != null && { key }), skip: true }));
+  const isStuck = choices.source_node === undefined && plan.guests.every(({ status }) => status !== 'ready');
+  const guests = plan.guests.flatMap(({ vmid, key, findings, backup }): GuestChoices[] => {
+    const has = (name: string) => findings.some(({ code }) => code === name);
+    const guest = { vmid, ...(key != null && { key }) };
+    if (has('may_be_deleted')) return [{ ...guest, skip: true }];
+    return isStuck && has('disks_survive') && backup ? [{ ...guest, backup }] : [];
+  });
+  if (guests.length === 0) return plan;
+  site.story.add('action', `Decides: ${JSON.stringify(guests)}`);
   return planFor(site, { ...choices, guests });
 }
 

@@ -40,6 +40,7 @@ export const keptRules: readonly FaultKind[] = [
   'brokenPromise',
   'falseLoss',
   'falseUnreachable',
+  'futileRemedy',
   'internalError',
 ];
 

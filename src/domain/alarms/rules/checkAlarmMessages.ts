@@ -46,7 +46,8 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
   originalNextStep:
     'Retire the originals, which stops them and turns off their Start at boot, HA and backups. To keep an original instead, stop its copy.',
   originalOfflineNextStep:
-    '{count} {count:original is|originals are} on an offline node. Turn off Start at boot from another node now, and retire {count:it|them} when the node returns.',
+    '{count} {count:original is|originals are} on an offline node. Retire {count:it|them} when the node returns.',
+  keepOffNextStep: 'Turn off Start at boot from another node now.',
   copyUnknownNextStep:
     'The {count:copy|copies} of {count} {count:original|originals} cannot be checked, so stopping the {count:original|originals} could cause an outage. Retire the {count:original|originals} as soon as the {count:copy is|copies are} back. To keep an original instead, keep its copy from starting.',
   retireOriginals: 'Retire Originals…',

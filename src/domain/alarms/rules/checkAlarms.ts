@@ -250,6 +250,9 @@ function originalAlarms(
   const offline = withKnownCopy.filter(
     (guest) => source.node(source.nodeId(entry.id, nodeOf(guest)))?.online === false,
   );
+  const keepOff = [...groupBy(offline, nodeOf)].flatMap(([node, group]) =>
+    keepOffButtons(input, node, group),
+  );
   const canRetire = withKnownCopy.length > offline.length;
   const waitingCount = guests.length - withKnownCopy.length;
   const retire: ActionButton = {
@@ -268,12 +271,10 @@ function originalAlarms(
       nextStep: joinSentences(
         canRetire ? messages.originalNextStep() : null,
         offline.length > 0 ? messages.originalOfflineNextStep({ count: offline.length }) : null,
+        keepOff.length > 0 ? messages.keepOffNextStep() : null,
         waitingCount > 0 ? messages.copyUnknownNextStep({ count: waitingCount }) : null,
       ),
-      actions: [
-        ...(canRetire ? [retire] : []),
-        ...[...groupBy(offline, nodeOf)].flatMap(([node, group]) => keepOffButtons(input, node, group)),
-      ],
+      actions: [...(canRetire ? [retire] : []), ...keepOff],
     }),
   ];
 }

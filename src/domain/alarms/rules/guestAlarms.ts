@@ -21,7 +21,7 @@ import { describeLocks } from './guestLocks.ts';
 import { describeGuestStorages } from './guestStorages.ts';
 import { guestsAwaitingStart } from './rejoinedNodeAlarms.ts';
 import { describeStrandedDisks } from './replicaText.ts';
-import { guestsWithoutDisk } from './startObstacleAlarms.ts';
+import { startButtons } from './startObstacleAlarms.ts';
 
 /** The alarm rules for guests that should be running but are not. */
 
@@ -221,11 +221,7 @@ function remediationButtons(
   const { kind } = problem;
   if (kind === 'resourceStuck') return placementButtons(input, ids);
   if (kind === 'resourceError') return input.entry.record.onlyMyGuests ? [] : [recoverButton(ids)];
-  if ([stoppedUnexpectedly, notStarted, startFailed].includes(problem)) {
-    const diskless = guestsWithoutDisk(input);
-    const startable = ids.filter((id) => !diskless.has(id));
-    return startable.length === 0 ? [] : [operationButton('start', startable)];
-  }
+  if ([stoppedUnexpectedly, notStarted, startFailed].includes(problem)) return startButtons(input, ids);
   // A reset would leave the VM paused.
   if (problem === internalError || problem === halted) return [operationButton('stop', ids)];
   return kind === 'guestHalted' || kind === 'guestPaused' ? [operationButton('resume', ids)] : [];
@@ -285,6 +281,11 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     input,
     affected.map(({ id }) => id),
   );
+  const open: ActionButton[] =
+    isSingleGuest && first !== undefined
+      ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } }]
+      : [];
+  const fixes = [...(locks?.actions ?? []), ...remediationButtons(input, problem, affected)];
   return clusterAlarm(entry, {
     kind: problem.kind,
     tone:
@@ -317,12 +318,7 @@ function groupAlarm(input: AlarmContext, problem: GuestProblem, affected: readon
     guests: affected.map(({ id, label, name }) => ({ id, label, name })),
     headlineIncludesGuest: true,
     textIncludesAllGuests: affected.length <= maxNames,
-    actions: [
-      ...(isSingleGuest && first !== undefined
-        ? [{ label: alarmMessages.openGuest(), action: { kind: 'open', id: first.id } } as const]
-        : []),
-      ...(locks?.actions ?? []),
-      ...remediationButtons(input, problem, affected),
-    ],
+    // Beside a premature remedy, the row shows the first button.
+    actions: fixes.some(({ isPremature }) => isPremature) ? [...fixes, ...open] : [...open, ...fixes],
   });
 }

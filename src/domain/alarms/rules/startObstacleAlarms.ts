@@ -10,7 +10,7 @@ import type { ActionButton } from '../../../contract/pageElements.ts';
 import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
 import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
 import { nameText } from '../../text/labels.ts';
-import { commandButtons } from '../../text/operationButtons.ts';
+import { commandButtons, operationButton } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
@@ -29,8 +29,27 @@ interface BlockedGuest extends GuestObstacle {
 
 /** Returns one alarm for each missing thing, on however many nodes. A disabled or offline storage has its own alarm. */
 export function startObstacleAlarms(input: AlarmContext): Alarm[] {
+  const reported = listBlocked(input).filter((each) => !isFailedRecovery(input, each));
+  return [...groupBy(reported, topicOf)].flatMap(([topic, group]) => toAlarm(input, topic, group) ?? []);
+}
+
+/** Returns the button that starts stopped guests. If none of them could start, the first one's fix precedes it. */
+export function startButtons(input: AlarmContext, stoppedIds: readonly string[]): ActionButton[] {
+  const diskless = guestsWithoutDisk(input);
+  const ids = stoppedIds.filter((id) => !diskless.has(id));
+  const blocked = groupBy(listBlocked(input), ({ id }) => id);
+  const startable = ids.filter((id) => !blocked.has(id));
+  if (startable.length > 0) return [operationButton('start', startable)];
+  const [first] = blocked.get(ids[0] ?? '') ?? [];
+  // A repair on the node takes a while to show, so the start stays available.
+  return first === undefined
+    ? []
+    : [...fixButtons(input, first), { ...operationButton('start', ids), isPremature: true }];
+}
+
+function listBlocked(input: AlarmContext): BlockedGuest[] {
   const { source, entry } = input;
-  const blocked = (entry.record.checks?.startObstacles ?? []).flatMap(({ guests, cause, ...obstacle }) =>
+  return (entry.record.checks?.startObstacles ?? []).flatMap(({ guests, cause, ...obstacle }) =>
     guests.flatMap(({ vmid, key }): BlockedGuest[] => {
       const id = source.guestId(entry.id, vmid);
       const guest = source.guest(id);
@@ -41,12 +60,10 @@ export function startObstacleAlarms(input: AlarmContext): Alarm[] {
         : [{ ...obstacle, cause, key, id, guest }];
     }),
   );
-  const reported = blocked.filter((each) => !isFailedRecovery(input, each));
-  return [...groupBy(reported, topicOf)].flatMap(([topic, group]) => toAlarm(input, topic, group) ?? []);
 }
 
 /** Returns the IDs of the guests that are known to have lost a disk. */
-export function guestsWithoutDisk({ source, entry }: AlarmContext): Set<string> {
+function guestsWithoutDisk({ source, entry }: AlarmContext): Set<string> {
   const lost = entry.record.checks?.startObstacles?.filter(({ cause }) => cause === 'disk') ?? [];
   return new Set(lost.flatMap(({ guests }) => guests.map(({ vmid }) => source.guestId(entry.id, vmid))));
 }

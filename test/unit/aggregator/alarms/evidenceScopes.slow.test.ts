@@ -197,13 +197,18 @@ describe('the evidence and the first fix of each kind of alarm', function () {
     assert.ok(missed.includes(104) && !missed.includes(101), missed.join());
   });
 
-  it('offers to keep an original off in only one alarm', async () => {
-    await stage('originalReturned', scenarioOf('originalReturned').fault);
-    await change(powerOff(1));
-    const title = recoveryMessages.keepOff().replace(/…$/, '');
-    const kinds = all().flatMap(({ kind, remedies = [] }) =>
-      remedies.some((remedy) => remedy.title === title) ? kind : [],
-    );
-    assert.deepEqual(kinds, ['originalReturned']);
-  });
+  for (const [onboot, expected] of [
+    [1, ['originalReturned']],
+    [0, []],
+  ] as const)
+    it(`offers to keep an original with onboot=${onboot} off in ${expected.length} alarms`, async () => {
+      await stage('originalReturned', scenarioOf('originalReturned').fault);
+      await change([operate(101, 'config', { onboot }), wait(minuteMs)]);
+      await change(powerOff(1));
+      const title = recoveryMessages.keepOff().replace(/…$/, '');
+      const kinds = all().flatMap(({ kind, remedies = [] }) =>
+        remedies.some((remedy) => remedy.title === title) ? kind : [],
+      );
+      assert.deepEqual(kinds, expected);
+    });
 });
