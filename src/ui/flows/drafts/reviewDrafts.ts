@@ -19,6 +19,8 @@ export interface ReviewOptions {
   readonly skipped?: readonly string[];
   /** The label of a button that lets the user revise the input. It is also shown if the plan is blocked. */
   readonly reviseButton?: string;
+  /** Skips the dialog, because the user has just submitted a harmless change. A protected cluster still asks. */
+  readonly isConfirmed?: boolean;
 }
 
 /** `applied` means that every change was made. */
@@ -54,16 +56,14 @@ export async function reviewDrafts(
   }
   const count = ready.flatMap(({ plan }) => effectiveChanges(plan)).length;
   const apply = changeTextMessages.applyButton({ count });
-  const choice = await context.host.ask(
-    reviewQuestion(ready),
-    reviewDetail(ready, options.summary, skipped),
-    {
-      apply,
-      revise: options.reviseButton ?? null,
-      showPlan: options.reviseButton === undefined ? messages.showPlan() : null,
-      save: ready.length === 1 ? messages.saveAsDocument() : null,
-    },
-  );
+  const choice = options.isConfirmed
+    ? 'apply'
+    : await context.host.ask(reviewQuestion(ready), reviewDetail(ready, options.summary, skipped), {
+        apply,
+        revise: options.reviseButton ?? null,
+        showPlan: options.reviseButton === undefined ? messages.showPlan() : null,
+        save: ready.length === 1 ? messages.saveAsDocument() : null,
+      });
   if (choice === 'save') await first.draft.save();
   if (choice === 'showPlan') for (const { draft } of ready) await draft.showPlan();
   if (choice === 'revise') return 'revise';
