@@ -82,7 +82,7 @@ export const intentEditorMessages = defineMessages('intentEditor', {
   newDocumentComment:
     'Guests to create, update or delete on one cluster. Nothing changes until you apply the plan.',
   updateComment: 'Update a guest. Omitted settings are left unchanged.',
-  deleteComment: 'Request a deletion. The guest is not destroyed until the request is approved.',
+  deleteComment: 'Request a deletion. The guest is not deleted until the request is approved.',
   editGuestComment:
     'Edit or uncomment the settings to change, then create a plan. Nothing changes until you apply it.',
   coresComment: 'per socket',

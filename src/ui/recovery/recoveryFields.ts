@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { FormOption } from '../../contract/form.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type {
   GuestChoices,
   PlannedGuest,
@@ -11,7 +12,6 @@ import { planRowId } from '../../contract/operate/recovery.ts';
 import type { RecoveryPlanRequest } from '../../contract/operate/recoveryRoutes.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { optional, parseVmid } from '../drafts/settingInputs.ts';
 import { nameOptions } from '../drafts/sourceOptions.ts';
 import { type FormFields, type ParseResult, textUpTo } from '../forms/formFields.ts';
@@ -236,7 +236,7 @@ function guestFields(
     ]);
     return value === undefined ? undefined : value === 'true';
   };
-  fields.section(formatGuestLabel(guest));
+  fields.section(guestTitle(guest));
   const backups = guest.backups.map(({ volume, ...backup }) => ({
     value: volume,
     label: `${takenText(backup) ?? restoreViewMessages.unknownTime()}, ${volume.split(':')[0]}`,

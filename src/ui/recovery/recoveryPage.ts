@@ -1,10 +1,10 @@
 import type { Clock } from '../../base/clock.ts';
 import { formatDuration, formatPercent } from '../../base/format.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { GuestProgress, RecoveryProgress } from '../../contract/operate/recovery.ts';
 import type { ListRow, PageBlock, PageInput } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { bannerBlock, lines, pageButton, section, text, verdictBanner } from '../pages/blocks.ts';
 import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
@@ -147,7 +147,7 @@ function guestRow(guest: GuestProgress, index: number): ListRow {
   return {
     id: `${guest.vmid}-${index}`,
     cells: [
-      formatGuestLabel(guest),
+      guestTitle(guest),
       placeText(guest) ?? '',
       [
         { coloredText: label, tone: guestTones[status] },
