@@ -14,7 +14,7 @@ export const taskNameMessages = defineMessages('taskName', {
   clone: 'Clone',
   configure: 'Configure',
   migrate: 'Migrate',
-  destroy: 'Destroy',
+  destroy: 'Delete',
   template: 'Convert to template',
   restore: 'Restore',
   snapshot: 'Snapshot',

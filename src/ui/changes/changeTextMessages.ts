@@ -51,7 +51,7 @@ export const changeTextMessages = defineMessages('changeText', {
   unknownGuestChange: 'Unknown operation on {guest}',
   changeOnNode: '{change} on {node}',
   guestsKeepRunning: 'Running guests will not be stopped.',
-  deletionsNeedApproval: 'No guest will be destroyed yet. Each deletion must be approved first.',
+  deletionsNeedApproval: 'No guest will be deleted yet. Each deletion must be approved first.',
 
   enableWritesTitle: 'Enable Write Access for {cluster}',
   enableAndApplyTitle: 'Enable Write Access and Apply the Plan to {cluster}',

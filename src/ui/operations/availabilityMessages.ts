@@ -37,7 +37,7 @@ export const availabilityMessages = defineMessages('availability', {
   lockDisk: 'A disk operation is in progress.',
   lockMounted: "The guest's disks are mounted on the node.",
   lockTrim: "The guest's disks are being trimmed.",
-  lockDestroyed: 'The guest was being destroyed. Its disks may already be deleted.',
+  lockDestroyed: 'The guest was being deleted. Its disks may already be gone.',
   lockOther: 'A Proxmox task has locked the guest.',
   tokenReadOnly: "The cluster's API token cannot make changes.",
   noSnapshots: 'The guest had no snapshots when it was last checked.',

@@ -57,7 +57,7 @@ export const haImpactMessages = defineMessages('haImpact', {
   confirmQuestion: '{action} on {cluster}?',
   deleteSnapshotOf: 'Delete a snapshot of {subject}',
   backUp: 'Back up {subject}',
-  growDiskOf: 'Grow a disk of {subject}',
+  growDiskOf: 'Resize a disk of {subject}',
   backupStorage: 'The backup will be written to {storage}. No older backup will be removed.',
   backupOfJob:
     "The job's hook script, excluded paths and bandwidth limit will not apply. Its next run will count this backup toward its retention, and may remove an older one sooner.",

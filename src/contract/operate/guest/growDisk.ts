@@ -5,7 +5,7 @@ import { moveDisk } from './moveDisk.ts';
 
 /** Enlarges a disk, also while its guest is running. Proxmox also grows the file system of a container. */
 export const growDisk = declareGuestOperation({
-  title: 'Grow Disk',
+  title: 'Resize Disk',
   progressTitle: guestOperationMessages.growDiskProgress(),
   icon: 'arrow-both',
   command: 'proxbox.guest.growDisk',
