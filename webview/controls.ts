@@ -7,7 +7,8 @@ import { sendAction } from './host.ts';
 /** Renders a page's form controls, which send their values to the extension host. */
 
 /** Renders a dropdown, radio buttons or checkboxes. The user's selection is shown until the extension sends an update. */
-export function renderChoices({ name, legend, control, options }: ChoicesBlock): TemplateResult {
+export function renderChoices({ name, legend, control, options, isRedundant }: ChoicesBlock): TemplateResult {
+  if (isRedundant) return html``;
   const choose = (value: string): void => sendAction({ kind: 'input', name, value });
   if (control === 'date')
     return html`<span class="choice-list"><label for=${`choice-${name}`}>${legend}</label>
@@ -58,15 +59,4 @@ function sendText(name: string): (event: Event) => void {
     if (target instanceof HTMLInputElement)
       sendAction({ kind: 'input', name, value: target.value.slice(0, maxFilterLength) });
   };
-}
-
-/** Lets the key `/` focus the first filter field of the page. */
-export function focusFilterOnSlash(): void {
-  document.addEventListener('keydown', (event) => {
-    const isTyping = event.target instanceof Element && event.target.matches('input, select, textarea');
-    const field = document.querySelector<HTMLElement>('input[type="search"]');
-    if (event.key !== '/' || event.ctrlKey || event.metaKey || isTyping || field === null) return;
-    event.preventDefault();
-    field.focus();
-  });
 }

@@ -5,12 +5,14 @@ import { editorTabInput } from '../src/contract/navigationInputs.ts';
 import type { PageHead, Span } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { renderButtons } from './button.ts';
+import { onMenuButtonClick } from './contextMenu.ts';
 import { renderChoices, renderFilter } from './controls.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { renderMenu } from './menuButton.ts';
 import { moveFocus } from './moveFocus.ts';
 import { renderLine } from './richText.ts';
+import { rowContext } from './rowContext.ts';
 import { toneIcon } from './stateBadge.ts';
 import { webviewMessages } from './webviewMessages.ts';
 
@@ -43,10 +45,23 @@ export function renderTitleBar(head: PageHead): TemplateResult {
     <span class="spacer"></span>
     ${dropdownPosition === 'beside' ? dropdowns : nothing}
     ${filter === undefined ? nothing : renderFilter(filter)}
-    <span class="head-actions">${renderButtons(buttons)}${keyedMenus}</span>
+    <span class="head-actions">${renderButtons(buttons)}${keyedMenus}${renderRecordMenu(head)}</span>
     ${dropdownPosition === 'below' ? html`<div class="head-row">${dropdowns}</div>` : nothing}
     ${choices.filter(({ control }) => control === 'single' || control === 'multiple').map(renderChoices)}
   </header>`;
+}
+
+function renderRecordMenu({ record, menuTags, recordMenuLabel }: PageHead): TemplateResult | typeof nothing {
+  if (record === undefined || recordMenuLabel === undefined) return nothing;
+  const isGuest = record.startsWith('guest:');
+  const context = rowContext(record, {
+    hasGuest: isGuest,
+    hasNode: isGuest,
+    menuTags,
+    hideDefaultItems: true,
+  });
+  return html`<span class="menu"><button type="button" aria-haspopup="menu" data-vscode-context=${context}
+    @click=${onMenuButtonClick}>${recordMenuLabel}<span class="codicon codicon-chevron-down" aria-hidden="true"></span></button></span>`;
 }
 
 function renderDropdowns({ choices = [] }: PageHead): TemplateResult[] {

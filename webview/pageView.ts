@@ -4,10 +4,10 @@ import type { PageHead } from '../src/contract/page.ts';
 import type { HostToPageMessage } from '../src/contract/pageProtocol.ts';
 import { renderBanners } from './banners.ts';
 import { renderBlock } from './blocks.ts';
-import { focusFilterOnSlash } from './controls.ts';
 import { type PageBridge, send, setBridge } from './host.ts';
 import { skipLink } from './links.ts';
 import { renderNavigation, renderTabs, renderTitleBar, revealSelectedTab } from './pageHead.ts';
+import { registerPageKeys } from './pageKeys.ts';
 import { rowContext } from './rowContext.ts';
 import { toneIcon } from './stateBadge.ts';
 import { renderTiles } from './tiles.ts';
@@ -18,6 +18,7 @@ import './theme.css';
 import './page.css';
 import './frame.css';
 import './clusterMap.css';
+import './keyHelp.css';
 import './listTable.css';
 import './panels.css';
 import './table/grid.css';
@@ -26,7 +27,7 @@ import './verdictPages.css';
 /** Renders every page except the VM screen. A document shows one page at a time. */
 
 registerControls();
-focusFilterOnSlash();
+registerPageKeys();
 startTicking((text) => announce('milestones', text));
 
 let areBannersExpanded = false;

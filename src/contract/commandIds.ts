@@ -79,6 +79,7 @@ export type SharedCommandId =
   | 'proxbox.cluster.whatIfLost'
   | 'proxbox.cluster.recoverGuests'
   | 'proxbox.showBackups'
+  | 'proxbox.storage.freeSpace'
   | 'proxbox.cluster.failedTasks'
   | 'proxbox.cluster.setProtection'
   | 'proxbox.row.openConsole'

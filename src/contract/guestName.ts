@@ -20,7 +20,7 @@ export function ownName({ vmid, name }: NamedGuest): string | null {
 }
 
 /**
- * Writes a guest as titles and messages do: "VM 101 (web-1)". Without a type, it starts with "VMID".
+ * Writes a guest as sentences do: "VM 101 (web-1)". Without a type, it starts with "VMID".
  * Lists in alarms use only the name, for brevity, and findings about the HA configuration quote its IDs.
  */
 export function guestLabel({ kind, vmid, name }: NamedGuest): string {
@@ -29,10 +29,17 @@ export function guestLabel({ kind, vmid, name }: NamedGuest): string {
   return shown === null ? id : `${id} (${plainText(shown, 60)})`;
 }
 
+/** Writes a guest as lists and page titles do, where users look for its name: "web-1 (VM 101)". */
+export function guestTitle(guest: NamedGuest): string {
+  const id = guestLabel({ kind: guest.kind, vmid: guest.vmid });
+  const name = ownName(guest);
+  return name === null ? id : `${plainText(name, 60)} (${id})`;
+}
+
 /** Like `guestLabel`, for a guest that is known by its HA resource ID, such as `vm:101`. */
-export function sidLabel(sid: string, name: string | null = null): string {
+export function sidLabel(sid: string, name: string | null = null, format = guestLabel): string {
   const [, kind, vmid] = /^(vm|ct):(\d+)$/.exec(sid) ?? [];
-  return vmid === undefined ? plainText(sid, 60) : guestLabel({ kind, vmid, name });
+  return vmid === undefined ? plainText(sid, 60) : format({ kind, vmid, name });
 }
 
 /** Names a guest of an alarm. Alarms from earlier releases have no label, and repeat the VMID as a missing name. */

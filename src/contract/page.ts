@@ -230,8 +230,14 @@ export interface GridRow {
   readonly menuTags: string;
   readonly tone: Tone;
   readonly isSelected: boolean;
+  /** The icon buttons at the end of the row. */
+  readonly buttons: readonly RowButton[];
   /** In column order. The first cell is the row header. */
   readonly cells: readonly GridCell[];
+}
+
+export interface RowButton extends Pick<ActionButton, 'label' | 'action' | 'disabledReason'> {
+  readonly icon: string;
 }
 
 export interface GridCell {
@@ -302,7 +308,7 @@ export interface ChoicesBlock {
   readonly kind: 'choices';
   readonly name: string;
   readonly legend: string;
-  /** Whether all options show the same, so that a page's header omits it. */
+  /** Whether all options show the same, so that the page omits it. */
   readonly isRedundant?: boolean;
   /** Radio buttons, checkboxes, a drop-down list, or a date field whose only option is its value, as `2026-03-01`. */
   readonly control: 'single' | 'multiple' | 'list' | 'date';
@@ -431,6 +437,8 @@ export interface PageHead {
   readonly buttons: readonly ActionButton[];
   /** Shown after the buttons. */
   readonly menus?: readonly ActionMenu[];
+  /** The label of a last button, which opens the context menu of `record`. */
+  readonly recordMenuLabel?: string;
   readonly banners: readonly Banner[];
   /** Headline figures that stay above the tabs. */
   readonly tiles?: readonly Tile[];

@@ -20,6 +20,8 @@ export type PresetOptions = z.infer<typeof presetOptionsSchema>;
 export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Opens the page of a record, on a tab if one is given. */
   z.strictObject({ kind: z.literal('open'), id: z.string().max(400), tab: z.string().max(40).optional() }),
+  /** Opens the console of a guest, or the shell of a node. */
+  z.strictObject({ kind: z.literal('console'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('reveal'), id: z.string().max(400) }),
   /** Opens the history of a cluster, node or guest, or of every cluster for `all`. `vmids` selects guests of a cluster. */
   z.strictObject({

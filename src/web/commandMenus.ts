@@ -3,7 +3,7 @@ import { parseJson } from '../base/parseJson.ts';
 import type { SharedCommandId } from '../contract/commandIds.ts';
 import type { Flow, FlowContext } from '../ui/flows/flowContext.ts';
 import { menuSubject } from '../ui/flows/row/menuSubject.ts';
-import type { MenuFlag } from '../ui/host/menus/menuConditions.ts';
+import { menuFlags } from '../ui/host/menus/menuConditions.ts';
 import { type MenuEntry, pageMenu } from '../ui/host/menus/pageMenu.ts';
 import type { PickItem } from '../ui/host/prompts.ts';
 import { changesContext, paletteContext } from '../ui/palette/paletteContext.ts';
@@ -20,7 +20,6 @@ type CommandItem = PickItem & { readonly command?: SharedCommandId };
 
 /** These commands open an intent document for editing. */
 const documentCommands = ['proxbox.intent.newDocument', 'proxbox.guest.change'];
-const menuFlags: readonly MenuFlag[] = ['proxbox.supportsChanges', 'proxbox.hasNetBox', 'isWorkspaceTrusted'];
 
 const rowSchema = z.object({
   rowId: z.string(),

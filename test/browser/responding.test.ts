@@ -153,7 +153,6 @@ describe('the browser console', () => {
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: webMessages.continueEditing() }).click();
     await page.locator('dialog .primary').click();
-    await page.locator('dialog + dialog .primary').click();
     await until(() => String(guest(101)?.config.get('description')).includes('injected'));
     await page.goto(site.url('guests'));
     await page.locator('tr[data-id]').first().waitFor();

@@ -54,7 +54,7 @@ export function testConsoles(getWorkbench: () => Workbench): void {
   it("shows a VM's screen and sends it keystrokes", async () => {
     const workbench = getWorkbench();
     await openConsole('web-1');
-    const frame = await workbench.webviewFrame('VM 101 (web-1) · lab');
+    const frame = await workbench.webviewFrame('web-1 (VM 101) · lab');
     const first = await waitForLitPixels(frame, (count) => count > 500);
     await frame.locator('canvas').click();
     await workbench.page.keyboard.type('operator');

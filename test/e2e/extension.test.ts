@@ -22,7 +22,6 @@ import { silenceUiMessages } from '../../src/ui/silences/silenceUiMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
-import { vmLabel } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { withVotes } from '../unit/ui/expectedTexts.ts';
 import { testConsoles } from './consoleTests.ts';
@@ -287,7 +286,7 @@ describe('the extension in a workbench', function () {
     await frame.locator('strip-chart > a').click();
     // This guest has no HA, so only its node's state shows that it was down.
     assert.match(
-      (await strip('VM 1062 (backup-proxy):')) ?? '',
+      (await strip('backup-proxy (VM 1062):')) ?? '',
       stateChange(
         recordedStateMessages.downNodeOffline({ node: 'px-01' }),
         recordedStateMessages.onNode({ state: guestStateMessages.running(), node: 'px-' }),
@@ -318,7 +317,7 @@ describe('the extension in a workbench', function () {
     await workbench.runCommand('Proxbox: Search Everything…');
     await workbench.choose(/db-01/, 'is:ha cluster:lab db-01');
     const frame = await workbench.webviewFrame(
-      guestPageMessages.tab({ guest: vmLabel(103, 'db-01'), cluster: 'lab' }),
+      guestPageMessages.tab({ guest: 'db-01 (VM 103)', cluster: 'lab' }),
     );
     await waitForText(frame, messagePattern(guestPageMessages.maxRelocate));
     await workbench.saveForReview('guest');
@@ -330,7 +329,7 @@ describe('the extension in a workbench', function () {
     const tree = workbench.tree('Clusters');
     await tree.collapse('prod');
     await tree.expand('pve2');
-    await tree.waitForRow('VM 110 (ci-runner-1)', ({ description }) =>
+    await tree.waitForRow('ci-runner-1 (VM 110)', ({ description }) =>
       description.includes(guestStateMessages.running()),
     );
     const nodeTab = nodePageMessages.tab({ node: 'pve2', cluster: 'lab' });
@@ -344,7 +343,7 @@ describe('the extension in a workbench', function () {
   it('goes back to the previous page in the same tab', async () => {
     const frame = await workbench.webviewFrame(nodePageMessages.tab({ node: 'pve2', cluster: 'lab' }));
     await frame.getByRole('button', { name: webviewMessages.back(), exact: true }).dispatchEvent('click');
-    await workbench.webviewFrame(guestPageMessages.tab({ guest: vmLabel(103, 'db-01'), cluster: 'lab' }));
+    await workbench.webviewFrame(guestPageMessages.tab({ guest: 'db-01 (VM 103)', cluster: 'lab' }));
     assert.equal(await workbench.page.locator('.tabs-container .tab').count(), 2);
   });
 

@@ -6,6 +6,7 @@ import { waitUntil } from '../../scripts/lib/processes.ts';
 import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
 import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
@@ -17,10 +18,12 @@ import { demoTourMessages } from '../../src/ui/demo/demoTourMessages.ts';
 import { approvalCommandMessages } from '../../src/ui/flows/approvals/approvalCommandMessages.ts';
 import { commandMessages } from '../../src/ui/flows/commandMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
+import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { driftMessages } from '../../src/ui/plans/driftMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { vmLabel, vmOnCluster } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -166,14 +169,14 @@ describe('changing guests with two-person approval', function () {
     await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
-    await approvals().waitForRow('VM 105 (old-wiki)', ({ ariaLabel }) =>
+    await approvals().waitForRow('old-wiki (VM 105)', ({ ariaLabel }) =>
       ariaLabel.includes(approvalViewMessages.requestedBy({ user: 'mira' })),
     );
     assert.ok((await approvals().labels()).includes(approvalViewMessages.groupOthers()));
   });
 
   it('does not let the requester approve, and shows the reason', async () => {
-    await approvals().click('VM 105 (old-wiki)');
+    await approvals().click('old-wiki (VM 105)');
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
     const text = await waitForText(frame, messagePattern(approvalRequestMessages.ownRequest));
     assert.match(text, /the auditors have their copy/);
@@ -197,7 +200,7 @@ describe('changing guests with two-person approval', function () {
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
     await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor();
     await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '105');
-    await approvals().waitForRow('VM 105 (old-wiki)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
+    await approvals().waitForRow('old-wiki (VM 105)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/old-wiki/);
     await type(messagePattern(destroyRequestMessages.command, { guest: oldWiki }), 'old-wiki');
@@ -239,13 +242,13 @@ describe('changing guests with two-person approval', function () {
     await workbench.saveForReview('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
-    await approvals().waitForRow('VM 103 (db-01)', ({ ariaLabel }) =>
+    await approvals().waitForRow('db-01 (VM 103)', ({ ariaLabel }) =>
       messagePattern(changeTextMessages.withSnapshot, { snapshot: 'before-upgrade' }).test(ariaLabel),
     );
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/db-01/);
     await type(messagePattern(rollbackRequestMessages.approveTitle, { guest: database }), '103');
-    await approvals().waitForRow('VM 103 (db-01)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
+    await approvals().waitForRow('db-01 (VM 103)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/db-01/);
     await type(messagePattern(rollbackRequestMessages.command, { guest: database }), 'db-01');
@@ -280,7 +283,15 @@ describe('changing guests with two-person approval', function () {
     );
     await workbench.page.keyboard.press('Escape');
     await workbench.quickInput().waitFor({ state: 'hidden' });
-    await workbench.runCommand('Proxbox: Verify Audit Journal');
+    await workbench.runCommand('View: Close All Editor Groups');
+    await workbench.runCommand('Proxbox: Show History');
+    const subtitle = historyPageMessages.subtitle({
+      scope: commonMessages.allClusters(),
+      range: historyPageMessages.lastDay(),
+    });
+    const history = await workbench.webviewFrame(historyPageMessages.tab({ subtitle }));
+    await history.getByRole('button', { name: historyPageMessages.journal() }).click();
+    await history.getByRole('menuitem', { name: activityMessages.verifyJournal() }).click();
     await notice(messagePattern(commandMessages.journalIntact, { name: 'Demo', count: /\d+/ }));
     const logs = workbench.readLogs();
     assert.ok(!/x-proxbox-api-key/i.test(logs));

@@ -122,20 +122,20 @@ describe('everyday jobs, started from a row of the tree', function () {
   };
 
   it('shuts a guest down', async () => {
-    await menu('CT 251 (netbox)', 'Power > Shut Down Guest…');
+    await menu('netbox (CT 251)', 'Shut Down Guest…');
     await answer(messagePattern(guestOperationMessages.shutdownWarning), operations.shutdown.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
-    await expectState('CT 251 (netbox)', guestStateMessages.stopped());
+    await expectState('netbox (CT 251)', guestStateMessages.stopped());
   });
 
   it('starts a guest', async () => {
-    await menu('CT 251 (netbox)', 'Power > Start Guest');
+    await menu('netbox (CT 251)', 'Start Guest');
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.started()}`));
-    await expectState('CT 251 (netbox)', guestStateMessages.running());
+    await expectState('netbox (CT 251)', guestStateMessages.running());
   });
 
   it('restarts a guest', async () => {
-    await menu('CT 251 (netbox)', 'Power > Reboot Guest…');
+    await menu('netbox (CT 251)', 'Reboot Guest…');
     await answer(messagePattern(guestOperationMessages.rebootWarning), operations.reboot.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
@@ -143,14 +143,14 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('starts a guest that should be running', async () => {
     // Stop the guest without a Proxmox task.
     Object.assign(guest(250), { status: 'stopped', startedAtMs: null });
-    await expectState('CT 250 (tools)', guestStateMessages.stoppedUnexpectedly());
-    await menu('CT 250 (tools)', 'Power > Start Guest');
+    await expectState('tools (CT 250)', guestStateMessages.stoppedUnexpectedly());
+    await menu('tools (CT 250)', 'Start Guest');
     await expectNotification(inOrder(`${containerLabel(250, 'tools')}: ${guestOperationMessages.started()}`));
-    await expectState('CT 250 (tools)', guestStateMessages.running());
+    await expectState('tools (CT 250)', guestStateMessages.running());
   });
 
   it('takes a snapshot before a change', async () => {
-    await menu('CT 251 (netbox)', 'Snapshots > Take Snapshot…');
+    await menu('netbox (CT 251)', 'Take Snapshot…');
     await submitSnapshot(netbox);
     await expectNotification(
       messagePattern(guestOperationMessages.snapshotTaken, { name: /before-\d{4}-\d\d-\d\d-\d{4}/ }),
@@ -158,7 +158,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('migrates a guest to the node with the most free memory', async () => {
-    await menu('CT 251 (netbox)', 'Migrate Guest…');
+    await menu('netbox (CT 251)', 'Migrate Guest…');
     const list = workbench.quickInput().getByText(messagePattern(migrationCheckMessages.memoryFree));
     await list.first().waitFor();
     await workbench.saveForReview('operate-migrate');
@@ -171,14 +171,14 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('opens the page of a guest in Proxmox', async () => {
-    await menu('CT 251 (netbox)', 'Go To > Open in Proxmox');
+    await menu('netbox (CT 251)', 'Go To > Open in Proxmox');
     const opened = workbench.page.context().waitForEvent('page');
     await answer(/lxc.{1,3}251/, 'Open');
     await (await opened).close();
   });
 
   it('adds a guest to HA', async () => {
-    await menu('CT 251 (netbox)', 'High Availability > Add Guest to HA…');
+    await menu('netbox (CT 251)', 'High Availability > Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
     await answer(messagePattern(consequenceMessages.cannotFailOver), operations.add_to_ha.title);
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
@@ -191,10 +191,10 @@ describe('everyday jobs, started from a row of the tree', function () {
     world.command('lab', (behavior, nowMs) => behavior.setHaResource('vm:104', { crmState: 'error' }, nowMs));
     await waitUntil(
       'the error',
-      async () => (await menuLabels('VM 104 (cad-licence)')).includes('Recover from HA Error…'),
+      async () => (await menuLabels('cad-licence (VM 104)')).includes('Recover from HA Error…'),
       waitMs,
     );
-    await menu('VM 104 (cad-licence)', 'Recover from HA Error…');
+    await menu('cad-licence (VM 104)', 'Recover from HA Error…');
     await answer(
       messagePattern(haImpactMessages.taskFailedAt, {
         task: 'qmstart',
@@ -234,9 +234,9 @@ describe('everyday jobs, started from a row of the tree', function () {
     guest(251).lock = 'backup';
     // An earlier test has added the guest to HA.
     await clusters().expand(treeMessages.haResources());
-    await expectState('CT 251 (netbox)', guestStateMessages.locked({ lock: 'backup' }));
-    assert.ok((await menuLabels('CT 251 (netbox)')).includes('Unlock Guest…'));
-    await clusters().openContextMenu('CT 251 (netbox)');
+    await expectState('netbox (CT 251)', guestStateMessages.locked({ lock: 'backup' }));
+    assert.ok((await menuLabels('netbox (CT 251)')).includes('Unlock Guest…'));
+    await clusters().openContextMenu('netbox (CT 251)');
     const disabled = workbench.page.locator('.monaco-menu .action-item.disabled .action-label');
     await disabled.first().waitFor();
     await workbench.saveForReview('operate-locked');

@@ -44,7 +44,7 @@ describe('npm start', function () {
       );
       const tree = new Tree(page, 'Clusters');
       await tree.waitForRow('lab', ({ description }) => description.includes(quorumStateMessages.quorate()));
-      for (const row of ['prefer-pve1', 'VM 101 (web-1)']) await tree.waitForRow(row);
+      for (const row of ['prefer-pve1', 'web-1 (VM 101)']) await tree.waitForRow(row);
       await tree.collapse('lab');
       const labels = await tree.openContextMenu('lab', 'Go To');
       assert.ok(labels.includes('Show History') && !labels.includes('Open in Proxmox'), labels.join(', '));

@@ -221,6 +221,6 @@ describe('creating and editing guests in a real extension host', () => {
     await perform(async () => {
       await saveManually();
       await eventually('the notes to be applied', () => notes() === '# Owner\n\nops' || undefined, notes);
-    }, applyOne);
+    });
   });
 });

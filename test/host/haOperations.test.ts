@@ -76,7 +76,7 @@ describe('HA operations in a real extension host', () => {
 
   it('move a disk of one of the guests on a full storage', async () => {
     const guests = ['guest:ha.lab/110', 'guest:ha.lab/111'];
-    const picks = [vmLabel(111, 'ci-runner-2'), 'nas'];
+    const picks = ['ci-runner-2 (VM 111)', 'nas'];
     const shownMessages = await runCommand('proxbox.guest.moveDisk', guests, { picks });
     assert.deepEqual(shownMessages, [
       `${vmLabel(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,

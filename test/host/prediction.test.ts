@@ -3,7 +3,6 @@ import * as vscode from 'vscode';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
-import { vmLabel } from '../support/expectedTexts.ts';
 import { access, closePages, eventually, openTabs, setConnections } from './support/access.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
@@ -43,7 +42,7 @@ describe('predictions in a real extension host', () => {
     const resource = services.model.resource('ha:foresight.lab/vm:104');
     assert.ok(resource);
     await vscode.commands.executeCommand('proxbox.guest.explainPlacement', 'ha:foresight.lab/vm:104');
-    const tab = guestPageMessages.tab({ guest: vmLabel(104, resource.name ?? ''), cluster: 'lab' });
+    const tab = guestPageMessages.tab({ guest: `${resource.name} (VM 104)`, cluster: 'lab' });
     await waitForTab(tab);
     await vscode.commands.executeCommand('proxbox.guest.explainPlacement', 'guest:foresight.lab/104');
     assert.equal(tabs().filter((label) => label === tab).length, 1);

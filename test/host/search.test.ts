@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { guestLabel } from '../../src/contract/guestName.ts';
+import { guestTitle } from '../../src/contract/guestName.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';
 import { storageLabel } from '../../src/domain/text/labels.ts';
 import { nodeJournalMessages } from '../../src/domain/text/nodeJournalMessages.ts';
@@ -9,7 +9,6 @@ import type { TestApi } from '../../src/extension/extension.ts';
 import { writeJournal } from '../../src/simulator/world/journal.ts';
 import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { taskLogTextMessages } from '../../src/ui/changes/guestTaskMessages.ts';
-import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
@@ -95,7 +94,7 @@ describe('pages and searching in a real extension host', () => {
 
   const guestTab = (id: string): string =>
     guestPageMessages.tab({
-      guest: formatGuestLabel(parts.services.model.guest(id) ?? assert.fail(id)),
+      guest: guestTitle(parts.services.model.guest(id) ?? assert.fail(id)),
       cluster: 'lab',
     });
 
@@ -329,7 +328,7 @@ describe('pages and searching in a real extension host', () => {
       historyPageMessages.tab({
         subtitle: historyPageMessages.subtitleForGuest({
           scope: 'lab',
-          guest: guestLabel(guest),
+          guest: guestTitle(guest),
           range: historyPageMessages.lastWeek(),
         }),
       }),

@@ -56,8 +56,8 @@ describe('an action on a read-only cluster', () => {
   const openPage = (type: PageType, key: string) => createPage(flows.context, type, key) ?? assert.fail(key);
 
   for (const [type, id, offered, omitted] of [
-    ['proxbox.guest', 'guest:main.lab/101', ['console', 'migrate', 'stop', 'set_ha_state'], 'start'],
-    ['proxbox.guest', 'guest:main.lab/201', ['console', 'migrate', 'stop'], 'start'],
+    ['proxbox.guest', 'guest:main.lab/101', ['console', 'migrate', 'shutdown', 'reboot'], 'start'],
+    ['proxbox.guest', 'guest:main.lab/201', ['console', 'migrate', 'shutdown'], 'start'],
     ['proxbox.node', 'node:main.lab/pve1', ['shell', 'drain', 'reboot_node'], 'wake_node'],
     ['proxbox.haStatus', 'cluster:main.lab', ['create_ha_group'], 'turnOnWrites'],
   ] as const)

@@ -100,7 +100,7 @@ describe('the snapshots of a selection', () => {
       menuSubject(flows.context, id(110)),
       messagePattern(operationCommandMessages.guestWithSelection, { count: 1 }),
     );
-    assert.equal(menuSubject(flows.context, id(103)), 'VM 103 (db-01)');
+    assert.equal(menuSubject(flows.context, id(103)), 'db-01 (VM 103)');
     const [other] = await flows.run('guest.deleteSnapshot', { rowId: id(103) }, null);
     assert.ok(!other?.choices.includes('Pre-Patch'));
     await flows.run('guest.deleteSnapshot', { rowId: id(110) }, 'Pre-Patch', 'yes');

@@ -124,7 +124,7 @@ describe('the flows of a shared aggregator', () => {
   it('start no run if their confirmation is canceled', async () => {
     await mira.run('guest.stop', guest(110), null);
     await mira.run('node.drain', 'node:main.lab/pve2', null);
-    await mira.run('guest.editNotes', guest(150), 'a note', null);
+    await mira.run('guest.rename', guest(150), 'renamed', null);
     await mira.run('ha.remove', guest(101), null);
     assert.deepEqual([(await mira.server.intent.runs({ limit: 5 })).rows, mira.context.plans.all], [[], []]);
   });

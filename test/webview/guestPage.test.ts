@@ -49,20 +49,20 @@ describe('guest page in a browser', () => {
     await tooltip.waitFor({ state: 'detached' });
   });
 
-  it('runs an operation from the power menu', async () => {
+  it('runs an operation from the header', async () => {
     await show('summary');
-    await shown.page.getByRole('button', { name: messages.power() }).click();
     const { label, action } = operationButton('shutdown', ['guest:demo.prod/101']);
-    await shown.page.getByRole('menuitem', { name: label }).click();
+    await shown.page.getByRole('button', { name: label }).click();
     assert.deepEqual(await lastAction(), action);
   });
 
-  it('keeps the More menu open when the guest starts', async () => {
-    await show('summary', { guest: { status: 'stopped' } });
-    await shown.page.getByRole('button', { name: messages.more() }).click();
+  it("opens the guest's context menu with More", async () => {
     await show('summary');
-    await shown.page.getByRole('menuitem', { name: messages.deleteGuest() }).click();
-    assert.deepEqual(await lastAction(), { kind: 'input', name: 'delete', value: '' });
+    await shown.page.evaluate(
+      "addEventListener('contextmenu', ({ target }) => { window.menuContext = target.dataset.vscodeContext; })",
+    );
+    await shown.page.getByRole('button', { name: messages.more() }).click();
+    assert.equal(await shown.page.evaluate('JSON.parse(menuContext).rowId'), 'guest:demo.prod/101');
   });
 
   it("links to the guest's node and rule without changing the scroll position", async () => {

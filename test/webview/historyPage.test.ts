@@ -249,7 +249,7 @@ describe('timeline page in a browser', () => {
     assert.deepEqual(await sentLast(), input('range', 'week'));
     await shown.page.getByLabel(historyPageMessages.object(), { exact: true }).selectOption('101');
     assert.deepEqual(await sentLast(), input('guest', '101'));
-    await shown.page.getByRole('button', { name: '102 (guest-102)' }).click();
+    await shown.page.getByRole('button', { name: 'guest-102 (VM 102)' }).click();
     assert.deepEqual(await sentLast(), input('guest', '102'));
     await shown.page.getByLabel(commonMessages.cluster(), { exact: true }).selectOption('all');
     assert.deepEqual(await sentLast(), input('cluster', 'all'));

@@ -1,6 +1,7 @@
 import { render } from 'lit';
 import { type GridInput, gridRowLimits } from '../../src/contract/grid.ts';
 import type { GridBlock, GridRow } from '../../src/contract/page.ts';
+import { openContextMenu } from '../contextMenu.ts';
 import { sendAction } from '../host.ts';
 import { gridTemplate } from './gridTemplate.ts';
 
@@ -214,6 +215,8 @@ export class GridElement extends HTMLElement {
     if (target !== undefined) this.#moveTo(target, shiftKey);
     else if (key === 'Escape') this.#send('selectAll', 'false');
     else if (key === 'Enter' && row !== undefined) sendAction({ kind: 'open', id: row.id });
+    else if (key === 'c' && row !== undefined) sendAction({ kind: 'console', id: row.id });
+    else if (key === 'm') openContextMenu(this.querySelector('tr.current > th'));
     else if (key === ' ' && row !== undefined) {
       this.#send('toggle', row.id);
       this.#moveTo(active, false);

@@ -7,6 +7,7 @@ import { renderLine } from '../richText.ts';
 import { rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';
 import { webviewMessages } from '../webviewMessages.ts';
+import { rowButtonsCell } from './rowButtons.ts';
 import { rowMenuButton } from './rowMenuButton.ts';
 import { onHeaderKeyDown } from './tableFrame.ts';
 import { spacer } from './tableRow.ts';
@@ -35,6 +36,7 @@ export function gridTemplate(grid: GridBlock, { active, rowPx, send }: GridState
             .indeterminate=${live(selectedCount > 0 && selectedCount < rowCount)}
             @change=${() => send('selectAll', String(selectedCount === 0))}></td>
           ${columns.map((column, index) => headerCell(column, index, send))}
+          <td class="row-buttons"></td>
         </tr></thead>
         <tbody>${spacer(firstRow * rowPx, 1)}${gridRows(grid, active)}${spacer((rowCount - firstRow - rows.length) * rowPx, 1)}</tbody>
       </table>
@@ -78,7 +80,7 @@ function gridRow({ name, columns }: GridBlock, row: GridRow, index: number, acti
       column === 0
         ? html`<th scope="row" aria-description=${hint}>${rowMenuButton(row.id, row.label)}${renderLine(line)}</th>`
         : html`<td class=${cellClassOf(columns[column])} data-column=${columns[column]?.id ?? nothing} aria-description=${hint}>${renderLine(line)}</td>`,
-    )}
+    )}${rowButtonsCell(row)}
   </tr>`;
 }
 

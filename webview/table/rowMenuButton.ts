@@ -1,4 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import { onMenuButtonClick } from '../contextMenu.ts';
 import { webviewMessages } from '../webviewMessages.ts';
 
 const touchScreen = matchMedia('(hover: none)');
@@ -7,13 +8,5 @@ const touchScreen = matchMedia('(hover: none)');
 export function rowMenuButton(recordId: string | null, label: string): TemplateResult | typeof nothing {
   if (!touchScreen.matches || !/^(cluster|node|guest|ha|storage):/.test(recordId ?? '')) return nothing;
   return html`<button type="button" class="row-menu" tabindex="-1" aria-label=${webviewMessages.rowMenu({ row: label })}
-    @click=${openMenu}><span class="codicon codicon-kebab-vertical" aria-hidden="true"></span></button>`;
-}
-
-function openMenu(event: MouseEvent): void {
-  event.stopPropagation();
-  const { clientX, clientY } = event;
-  event.currentTarget?.dispatchEvent(
-    new MouseEvent('contextmenu', { bubbles: true, cancelable: true, clientX, clientY }),
-  );
+    @click=${onMenuButtonClick}><span class="codicon codicon-kebab-vertical" aria-hidden="true"></span></button>`;
 }

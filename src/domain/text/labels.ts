@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import { guestLabel, sidLabel } from '../../contract/guestName.ts';
+import { guestLabel, guestTitle, sidLabel } from '../../contract/guestName.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { labelMessages } from './labelMessages.ts';
@@ -19,6 +19,11 @@ export { guestLabel };
 /** Returns the label of an HA resource, which is that of its guest. */
 export function resourceLabel({ sid, name }: HaResource): string {
   return sidLabel(sid, name);
+}
+
+/** Like {@link resourceLabel}, with the name first. */
+export function resourceTitle({ sid, name }: HaResource): string {
+  return sidLabel(sid, name, guestTitle);
 }
 
 /** Returns the label of a storage: "local-lvm on pve1", or only the name if it is shared. */

@@ -12,9 +12,12 @@ export type CommandHandler = (argument: unknown, selection: unknown) => unknown;
  * links and other extensions, so handlers receive them as `unknown` and must validate them.
  */
 export function registerCommand(id: string, logger: Logger, handler: CommandHandler): Disposable {
-  const registration = vscode.commands.registerCommand(id, async (argument: unknown, selection: unknown) => {
+  const registration = vscode.commands.registerCommand(id, async (...args: unknown[]) => {
+    // VS Code passes an empty argument for a row that was redrawn while its menu was open. Unlike the Command Palette,
+    // which passes none, that must not mean the open guest.
+    const argument = args.length === 0 ? undefined : (args[0] ?? null);
     try {
-      await handler(argument, selection);
+      await handler(argument, args[1]);
     } catch (error) {
       const message = redactText(error instanceof Error ? error.message : hostMessages.unexpectedError());
       logger.error(`${id} failed`, { message, stack: error instanceof Error ? error.stack : undefined });

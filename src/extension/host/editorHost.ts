@@ -102,7 +102,7 @@ export async function createEditorHost(
 
 function createHost(
   services: Services,
-  { pages, intent }: HostParts,
+  { pages, intent, treeView }: HostParts,
   texts: TextDocuments,
   notes: NotesEditor,
 ): Host {
@@ -116,6 +116,7 @@ function createHost(
       save: (value) => void services.windowState.update(draftsKey, value),
     },
     activePageKey: (type) => pages.activePageKey(type),
+    treeSelection: () => treeView.currentSelection(),
     isPageVisible: (type, pageKey) => pages.isVisible(type, pageKey),
     showConsole(opener, session, options) {
       if (session.display === 'screen') openScreen({ ...services, host }, opener, session);

@@ -14,7 +14,8 @@ export function showSearchPick(model: FleetModel, options: SearchOptions): Promi
       pick.busy = false;
       pick.keepScrollPosition = activeId !== undefined;
       pick.items = items.map((item) => ({ ...item, alwaysShow: true }));
-      if (activeId !== undefined) pick.activeItems = pick.items.filter(({ hit }) => hit?.id === activeId);
+      if (activeId !== undefined)
+        pick.activeItems = pick.items.filter(({ hit }) => (hit?.id ?? null) === activeId).slice(0, 1);
     },
   });
   const searchValue = (): void => {

@@ -17,6 +17,7 @@ export class FleetTreeView implements Disposable {
   readonly #provider: FleetTreeProvider;
   readonly #view: vscode.TreeView<RowElement>;
   readonly #disposables = new DisposableStore();
+  #isSelectionCurrent = false;
 
   /** @param acquireData acquires a lease on live data, which is held while the view is visible. */
   constructor(tree: FleetTree, onDidChangeFilter: Event<void>, acquireData: () => Disposable) {
@@ -32,6 +33,12 @@ export class FleetTreeView implements Disposable {
     const dataLease = this.#disposables.add(new ToggledSubscription(acquireData));
     this.#disposables.add(this.#view.onDidChangeVisibility(({ visible }) => dataLease.set(visible)));
     dataLease.set(this.#view.visible);
+    const markSelection = (isCurrent: boolean) => (): void => {
+      this.#isSelectionCurrent = isCurrent;
+    };
+    this.#disposables.add(this.#view.onDidChangeSelection(markSelection(true)));
+    this.#disposables.add(vscode.window.tabGroups.onDidChangeTabs(markSelection(false)));
+    this.#disposables.add(vscode.window.tabGroups.onDidChangeTabGroups(markSelection(false)));
     this.#disposables.add(tree.onDidChange(() => this.#updateDescriptionAndBadge()));
     this.#disposables.add(onDidChangeFilter(() => this.#updateDescriptionAndBadge()));
     this.#updateDescriptionAndBadge();
@@ -43,6 +50,11 @@ export class FleetTreeView implements Disposable {
 
   get provider(): FleetTreeProvider {
     return this.#provider;
+  }
+
+  /** Returns the selected rows. A row stays highlighted while the user opens other pages, and then no longer counts. */
+  currentSelection(): string[] {
+    return this.#isSelectionCurrent && this.#view.visible ? this.#view.selection.map(({ id }) => id) : [];
   }
 
   /**

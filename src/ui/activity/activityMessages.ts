@@ -31,9 +31,9 @@ export const activityMessages = defineMessages('activity', {
 
   journalHeader: 'Audit journal of {connection}, newest entries first. Times are in UTC.',
   journalCommands:
-    'Run Verify Audit Journal to check for changed or deleted entries. Run Export Audit Journal to save all entries.',
+    'In History, Verify Journal checks for changed or deleted entries, and Export Journal saves all entries.',
   journalEmpty: 'This server has not recorded any actions yet.',
-  journalTruncated: 'Older entries are not shown. Run Export Audit Journal to get all entries.',
+  journalTruncated: 'Older entries are not shown. Select Export Journal in History to get all entries.',
   timeNotReported: 'Time not checked',
 
   approvalsTitle: 'Approvals',
@@ -42,6 +42,7 @@ export const activityMessages = defineMessages('activity', {
   pause: 'Pause',
   resume: 'Resume',
   cancelRemaining: 'Cancel Remaining Steps',
+  openJournal: 'Open Journal',
   verifyJournal: 'Verify Journal',
   exportJournal: 'Export Journal…',
 });

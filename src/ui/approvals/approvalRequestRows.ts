@@ -9,7 +9,7 @@ import { describeGrants } from '../access/describeGrants.ts';
 import { approvalRequestState, needsMyApproval, permissionFor } from '../changes/approvalRequestStates.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestTitle } from '../changes/planText.ts';
 import { actionMessagesOf, withSnapshot } from '../changes/requestActions.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -214,7 +214,7 @@ function groupRow({ id, state, isExpanded }: Group, children: readonly ListRow[]
 
 function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListRow {
   const state = approvalRequestState(request);
-  const guest = formatGuestLabel(request);
+  const guest = formatGuestTitle(request);
   const cluster = plainText(snapshot.clusterNameOf(request.cluster ?? ''), 60);
   const age = request.created_at === null ? null : formatCoarseDuration(nowMs - request.created_at * 1000);
   const remaining = timeLeft(request, nowMs);
@@ -247,7 +247,7 @@ function requestRow({ snapshot, request }: GroupedRequest, nowMs: number): ListR
     state,
     accessibleLabel: [
       messages.title({ id: request.id }),
-      formatGuestLabel(request),
+      formatGuestTitle(request),
       request.action === 'destroy' ? null : withSnapshot(messages.name(), request),
       approvalViewMessages.onCluster({ cluster }),
       state.label,

@@ -1,10 +1,10 @@
 import type { Disposable } from '../../base/lifecycle.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { PageInput } from '../../contract/page.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { withClusterDisplayName } from '../changes/requestGuestLabel.ts';
 import { taskOfRequest } from '../changes/taskLogText.ts';
 import { demoActors } from '../demo/demoSetup.ts';
@@ -117,9 +117,7 @@ class RequestPage extends BasePage implements PageController {
       runningGuestId: guest?.status === 'running' ? id : null,
       breadcrumb: [
         { label: clusterDisplayName(model, entry), action: { kind: 'open', id: entry.id } },
-        ...(guest === undefined
-          ? []
-          : [{ label: formatGuestLabel(guest), action: { kind: 'open', id } as const }]),
+        ...(guest === undefined ? [] : [{ label: guestTitle(guest), action: { kind: 'open', id } as const }]),
       ],
     };
   }

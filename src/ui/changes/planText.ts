@@ -1,6 +1,6 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { markLineBreaks, plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestLabel, guestTitle } from '../../contract/guestName.ts';
 import type { HaConsequence, PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
 import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
 import type { RunItem } from '../../contract/intent/run.ts';
@@ -8,15 +8,22 @@ import { changeTextMessages } from './changeTextMessages.ts';
 
 /** Formats the guests, changes and counts of a plan. */
 
+type ChangedGuest = Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>;
+
 /** Formats the guest that a change applies to: "VM 140 (web-4)", "CT 201". */
-export function formatGuestLabel({
-  kind,
-  vmid,
-  name,
-}: Pick<PlanVerdict | RunItem, 'kind' | 'vmid' | 'name'>): string {
+export function formatGuestLabel(guest: ChangedGuest): string {
+  return formatGuest(guest, guestLabel);
+}
+
+/** Like {@link formatGuestLabel}, with the name first. */
+export function formatGuestTitle(guest: ChangedGuest): string {
+  return formatGuest(guest, guestTitle);
+}
+
+function formatGuest({ kind, vmid, name }: ChangedGuest, format: typeof guestLabel): string {
   // A storage, an HA group or an HA rule has only a name.
   if (!vmid && kind === 'unknown' && name) return plainText(name, 120);
-  return guestLabel({ kind, vmid: vmid || changeTextMessages.missingVmid(), name });
+  return format({ kind, vmid: vmid || changeTextMessages.missingVmid(), name });
 }
 
 /** Formats the change of one configuration key: "memory 512 → 1024". An added or removed key has no arrow. */

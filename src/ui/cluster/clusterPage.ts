@@ -147,7 +147,7 @@ function guestsTab(services: PageServices, clusterId: string, onChange: () => vo
   return embed(new GuestTable(services, { clusterId }, onChange));
 }
 
-/** Creates the Tasks tab. */
+/** Creates the History tab, which lists the tasks. */
 function tasksTab(services: PageServices, clusterId: string, onChange: () => void): ClusterTabView {
   return embed(new RecentTasks(services, clusterId, onChange));
 }

@@ -7,7 +7,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   notLoaded: 'This cluster is not listed. It may have been removed, or its connection may be disabled.',
   ha: 'HA',
   backups: 'Backups',
-  tasks: 'Tasks',
+  tasks: 'History',
   timeline: 'Show History',
   create: 'Create',
   createVm: 'Create VM…',

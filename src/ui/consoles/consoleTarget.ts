@@ -1,8 +1,9 @@
 import { plainText } from '../../base/text.ts';
 import type { ConsoleRequest } from '../../contract/consoles.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { guestLabel, nameText } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { checkWriteAccess, type OperationRejection } from '../operations/operationChecks.ts';
@@ -47,7 +48,7 @@ export function consoleTarget(model: FleetModel, recordId: string): ConsoleTarge
   const guest = model.guest(recordId) ?? model.guestOf(recordId);
   return guest === undefined
     ? null
-    : toTarget(model.guestId(entry.id, guest.vmid), guestLabel(guest), {
+    : toTarget(model.guestId(entry.id, guest.vmid), guestTitle(guest), {
         vmid: guest.vmid,
         name: guest.name,
       });

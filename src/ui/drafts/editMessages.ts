@@ -85,8 +85,8 @@ export const editMessages = defineMessages('guestEdit', {
   networkInterrupted: 'The MAC address will stay the same. Connections on this device may be interrupted.',
 
   notesFile: 'Notes for {guest}',
-  applyNotes: 'Apply Notes to {guest}…',
-  applyNotesTooltip: 'Review and apply the changes. Saving the document has the same effect.',
+  applyNotes: 'Apply Notes to {guest}',
+  applyNotesTooltip: 'Apply the changes. Saving the document has the same effect.',
   notesTooLong: 'The notes are too long ({length} characters). Proxmox allows up to {max} characters.',
   notesClosed: 'These notes are no longer linked to their guest. Copy your text, then run Edit Notes again.',
   compareNotes: 'Compare with Current Notes',

@@ -3,7 +3,8 @@ import { routes } from '../../contract/routes.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { rejection } from '../operations/operationChecks.ts';
-import { guestIdFor, onlySelectedGuest } from './chooseGuests.ts';
+import { guestIdFor } from './chooseGuests.ts';
+import { argumentOrCurrent } from './commandContext.ts';
 import type { Flow, FlowContext } from './flowContext.ts';
 
 /** A picker waits this long for the snapshots, and does not request them in a larger fleet. */
@@ -17,7 +18,7 @@ export function onGuestWithSnapshots(
 ): Flow {
   return async (context, argument) => {
     const id =
-      guestIdFor(context, argument ?? onlySelectedGuest(context)) ?? (await pick(context, placeHolder));
+      guestIdFor(context, argumentOrCurrent(context, argument)) ?? (await pick(context, placeHolder));
     if (id !== undefined) await run(context, id, argument);
   };
 }

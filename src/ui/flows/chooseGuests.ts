@@ -1,5 +1,6 @@
-import type { OperationCommand } from '../operations/availability.ts';
+import { type OperationCommand, pickerRejection } from '../operations/availability.ts';
 import { knownRecordId } from './commandArguments.ts';
+import { argumentOrCurrent, currentId, currentIds } from './commandContext.ts';
 import type { Flow, FlowContext } from './flowContext.ts';
 import { pickBySearch } from './pickers.ts';
 
@@ -17,7 +18,7 @@ export function guestIdFor(context: FlowContext, argument: unknown): string | un
 }
 
 /**
- * Returns the guests that a command was invoked on, or that are selected in the active page. If there are none, prompts
+ * Returns the guests that a command was invoked on, or that are open or selected. If there are none, prompts
  * for one, limited to the node that the command was invoked on, if any.
  */
 export async function chooseGuests(
@@ -30,7 +31,8 @@ export async function chooseGuests(
   const { model } = context;
   const rows: readonly unknown[] = Array.isArray(selection)
     ? selection
-    : (context.selections.forCommand(argument) ?? [argument]);
+    : (context.selections.forCommand(argument) ??
+      (argument === undefined ? currentGuests(context, operation) : [argument]));
   const commandTargets = rows.flatMap((item) => {
     const row = knownRecordId(model, item) ?? '';
     return guestIdFor(context, item) ?? (model.resource(row) === undefined ? [] : row);
@@ -61,16 +63,17 @@ export function onGuest(
 ): Flow {
   return async (context, argument, option) => {
     const id =
-      guestIdFor(context, argument ?? onlySelectedGuest(context)) ??
+      guestIdFor(context, argumentOrCurrent(context, argument)) ??
       (await pickGuest(context, queryPrefix, placeholder));
     if (id !== undefined) await run(context, id, argument, option);
   };
 }
 
-/** Returns the guest that is selected in the active page, unless there are several. */
-export function onlySelectedGuest({ selections }: FlowContext): string | undefined {
-  const ids = selections.active();
-  return ids.length === 1 ? ids[0] : undefined;
+/** An operation that does not apply to the only current guest, such as Start to a running one, is meant for another. */
+function currentGuests(context: FlowContext, operation: OperationCommand | undefined): readonly string[] {
+  const id = currentId(context);
+  const rejection = id && operation ? pickerRejection(context.model, id, operation) : null;
+  return rejection?.reason === 'notApplicable' ? [] : currentIds(context);
 }
 
 /** Creates a command that runs on the selected guests, or prompts for one. */

@@ -5,7 +5,7 @@ export const commandMessages = defineMessages('command', {
   selectObjectToOpen: 'Select a guest or node to open in Proxmox',
   selectClusterToSummarize: 'Select a cluster to copy its summary',
   searchPlaceholder:
-    'Search by ID, name, IP address, node or tag. Filters: state:error cluster:lab node:pve2 is:ha is:problem is:down (! negates)',
+    'Type a name, ID, IP address, or an action such as "reboot web-1". Filters: tag:db node:pve2 is:down (! negates)',
   notInNetBox: 'This object is not in NetBox yet. Review the differences, then update NetBox.',
   noWebUiForSimulatedCluster: 'This cluster is simulated and has no Proxmox web interface.',
   proxmoxAddressUnknown:
@@ -57,6 +57,7 @@ export const commandMessages = defineMessages('command', {
 /** Prompts of the pickers that commands show when they are run without a row. */
 export const pickerMessages = defineMessages('picker', {
   selectClusterToOpen: 'Select a cluster to open',
+  selectStorageToFree: 'Select the storage on which to free space',
   selectGuestToOpen: 'Select a guest to open',
   selectGuestToExplain: 'Select a guest to explain its placement',
   selectGuestToRollBack: 'Select a guest to roll back',

@@ -13,6 +13,7 @@ import { approveRequest, compareRequest, executeRequest, openRequest } from './a
 import { onGuest, onGuests } from './chooseGuests.ts';
 import { onGuestWithSnapshots } from './chooseGuestWithSnapshots.ts';
 import { argumentText } from './commandArguments.ts';
+import { withCurrentRecord } from './commandContext.ts';
 import { pickerMessages } from './commandMessages.ts';
 import { chooseConsole } from './consoles/openConsole.ts';
 import { createGuest } from './drafts/createGuest.ts';
@@ -38,6 +39,7 @@ import { returnGuests } from './operations/returnGuests.ts';
 import { unlockGuest } from './operations/unlockGuest.ts';
 import { recoverGuests } from './recovery/openRecovery.ts';
 import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpdate.ts';
+import { chooseStorageToFree } from './row/chooseStorageToFree.ts';
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
@@ -46,6 +48,7 @@ import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
 import {
   openCluster,
+  openGuest,
   openHaStatus,
   openNode,
   searchEverything,
@@ -86,7 +89,7 @@ const operationCommands = Object.fromEntries(
  * The commands that every host has, by ID. The `deletion` commands apply to all approval requests, and the `off`
  * commands explain why an action is unavailable.
  */
-export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
+export const commandTable: Readonly<Record<SharedCommandId, Flow>> = withCurrentRecord<SharedCommandId>({
   'proxbox.demo.openTourStep': openTourStep,
   'proxbox.showOverview': ({ host }) => host.openPage('proxbox.overview', ''),
   'proxbox.showAlarms': showAlarms,
@@ -107,6 +110,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.cluster.timeline': openHistory,
   'proxbox.cluster.exportTimeline': exportHistory,
   'proxbox.cluster.capacity': showCapacity,
+  'proxbox.storage.freeSpace': chooseStorageToFree,
   'proxbox.cluster.failedTasks': showFailedTasks,
   'proxbox.cluster.setProtection': chooseProtection,
 
@@ -137,9 +141,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.off.nodeLost': explainUnavailable,
   'proxbox.off.notPermitted': explainUnavailable,
 
-  'proxbox.guest.open': onGuest(pickerMessages.selectGuestToOpen(), (context, id, _argument, option) =>
-    showGuest(context, id, option),
-  ),
+  'proxbox.guest.open': openGuest,
   'proxbox.guest.explainPlacement': onGuest(
     pickerMessages.selectGuestToExplain(),
     (context, id) => showGuest(context, id, 'ha'),
@@ -211,4 +213,4 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.netbox.update': updateNetBox,
   'proxbox.netbox.adopt': adoptInNetBox,
   'proxbox.netbox.sweep': cleanUpNetBox,
-};
+});

@@ -7,6 +7,8 @@ import { GuestDetails } from '../guestTable/guestDetails.ts';
 import type { PickItem, SearchOptions } from '../host/prompts.ts';
 import { AddressSearch } from '../search/addressSearch.ts';
 import { type SearchHit, type SearchResult, searchIncrementally } from '../search/search.ts';
+import { searchWithActions } from '../search/searchActions.ts';
+import { searchMessages } from '../search/searchMessages.ts';
 import { acceptedHit, activeIdAfterRefresh, sameHits } from '../search/searchRefresh.ts';
 import { SearchRunner } from '../search/searchRunner.ts';
 
@@ -67,6 +69,7 @@ export class LiveSearch implements Disposable {
 
   /** Returns the chosen result, or `undefined` for a hint or an unavailable item, so that the user can keep typing. */
   accept(item: SearchItem | undefined): SearchHit | undefined {
+    if (this.#needsChoice && (this.#isBusy || item === undefined)) return undefined;
     const isOutdated = this.#isBusy;
     if (isOutdated) this.#runner.finish();
     const hit = acceptedHit(isOutdated ? undefined : item, this.#result.hits);
@@ -78,18 +81,26 @@ export class LiveSearch implements Disposable {
     this.#disposables.dispose();
   }
 
+  /** The picker of a command preselects nothing, so that a repeated Enter cannot act on the first guest of the list. */
+  get #needsChoice(): boolean {
+    return this.#options.queryPrefix !== '' && this.#text.trim() === '';
+  }
+
   #search(onResult: (result: SearchResult) => void): void {
     const query = [this.#options.queryPrefix, this.#text].filter((part) => part !== '').join(' ');
     this.#addresses.setQuery(query);
     this.#details.setClusters(needsProtectionData(parseQuery(query)) ? this.#model.clusters() : [], []);
-    const steps = searchIncrementally(
-      this.#model,
-      query,
-      this.#clock.now(),
-      this.#addresses.matches,
-      this.#options.rejectionFor,
-      (clusterId, vmid) => this.#details.backupSummaries.get(clusterId)?.value?.get(vmid),
-    );
+    const search = (text: string, rejectionFor = this.#options.rejectionFor) =>
+      searchIncrementally(
+        this.#model,
+        text,
+        this.#clock.now(),
+        this.#addresses.matches,
+        rejectionFor,
+        (clusterId, vmid) => this.#details.backupSummaries.get(clusterId)?.value?.get(vmid),
+      );
+    const steps =
+      this.#options.queryPrefix === '' ? searchWithActions(this.#model, query, search) : search(query);
     this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }
 
@@ -108,7 +119,9 @@ export class LiveSearch implements Disposable {
   #update(after: SearchResult): void {
     const before = this.#result;
     if (after.hint === before.hint && sameHits(before.hits, after.hits)) return;
-    this.#show(after, activeIdAfterRefresh(before.hits, this.#list.activeId(), after.hits));
+    const activeId = this.#list.activeId();
+    const hasNoChoice = this.#needsChoice && !after.hits.some(({ id }) => id === activeId);
+    this.#show(after, hasNoChoice ? null : activeIdAfterRefresh(before.hits, activeId, after.hits));
   }
 
   #show(result: SearchResult, activeId?: string | null): void {
@@ -121,6 +134,7 @@ export class LiveSearch implements Disposable {
         ...(hit.detail === null ? {} : { detail: hit.detail }),
       }),
     );
+    if (this.#needsChoice && items.length > 0) items.unshift({ label: searchMessages.choose() });
     this.#list.show(result.hint === null ? items : [...items, { label: result.hint }], activeId);
   }
 }

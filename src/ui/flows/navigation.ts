@@ -4,6 +4,7 @@ import type { PageHead } from '../../contract/page.ts';
 import { showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';
+import { listsApprovals } from '../changes/listsApprovals.ts';
 import type { PageType } from '../host/pageTypes.ts';
 import { commandMessages as messages } from './commandMessages.ts';
 import type { FlowContext } from './flowContext.ts';
@@ -33,7 +34,7 @@ export interface Destination {
 export function navigationDestinations({ model, poller }: FlowContext): Destination[] {
   if (model.connections.length === 0) return [];
   const count = pendingDecisionCount(poller.snapshots);
-  const hasRequests = poller.snapshots.some(({ requests }) => requests.length > 0);
+  const hasRequests = listsApprovals(poller.snapshots);
   const hasNodes = !showsOnlyGuests(model.clusters());
   return destinations
     .filter(([, , command]) => command !== undefined || hasRequests)

@@ -151,6 +151,7 @@ export async function runPageAction(
 
 /** The command for each remaining kind of action. It receives the action's `id`, if there is one. */
 const commands = {
+  console: 'proxbox.row.openConsole',
   reveal: 'proxbox.row.revealInTree',
   alarms: 'proxbox.showAlarms',
   capacity: 'proxbox.cluster.capacity',

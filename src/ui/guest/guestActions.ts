@@ -1,7 +1,6 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
-import { editButton } from '../drafts/editActions.ts';
 import { pageButton } from '../pages/blocks.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 
@@ -47,52 +46,27 @@ export const haOperationOrder = [
   'remove_from_ha',
 ];
 
-/**
- * Returns the header's Console and Migrate buttons and its Power and More menus. For a template or a stopped guest, a
- * single button (Clone, Recover or Start) replaces the Power menu. A paused guest also gets a Resume button.
- *
- * @param generalButtons the entries at the end of the More menu
- */
-export function headerActions(
-  id: string,
-  actions: GuestActions,
-  generalButtons: readonly ActionButton[],
-): Pick<PageHead, 'buttons' | 'menus'> {
+/** Returns the header's buttons for the daily tasks. Everything else is in the guest's menu, which More opens. */
+export function headerActions(actions: GuestActions): Pick<PageHead, 'buttons' | 'recordMenuLabel'> {
   const { guest, consoleUnavailableReason } = actions;
-  const [main] = guest.template
+  const [primary] = guest.template
     ? buttonsFor(actions, 'clone')
     : guest.status === 'stopped'
       ? buttonsFor(actions, 'recover', 'start')
-      : [];
-  const power = {
-    label: messages.power(),
-    groups: [
-      buttonsFor(actions, 'start', 'resume', 'shutdown', 'reboot', 'suspend'),
-      buttonsFor(actions, 'stop', 'reset'),
-    ],
+      : buttonsFor(actions, 'resume');
+  const openConsole = {
+    ...pageButton('console', messages.openConsole(), consoleUnavailableReason),
+    isPrimary: primary === undefined,
+    isReasonShownElsewhere: true,
   };
-  const more = {
-    label: messages.more(),
-    groups: [
-      buttonsFor(actions, 'snapshot', 'backup', ...(guest.template ? [] : ['clone'])),
-      buttonsFor(actions, ...haOperationOrder.filter((name) => name !== 'relocate_with_ha')),
-      guest.lock === null ? [] : [writeActionButton(actions, 'unlock', messages.unlock())],
-      (['name', 'notes'] as const).map((setting) => editButton(setting, [id], actions.readOnlyReason)),
-      generalButtons,
-      [writeActionButton(actions, 'delete', messages.deleteGuest())],
-    ],
-  };
-  const primary = main ?? buttonsFor(actions, 'resume').find(({ disabledReason }) => disabledReason == null);
   return {
     buttons: [
-      {
-        ...pageButton('console', messages.openConsole(), consoleUnavailableReason),
-        isPrimary: primary === undefined,
-        isReasonShownElsewhere: true,
-      },
+      openConsole,
+      ...(primary === undefined
+        ? buttonsFor(actions, 'shutdown', 'reboot')
+        : [{ ...primary, isPrimary: true }]),
       ...buttonsFor(actions, 'migrate'),
-      ...(primary === undefined ? [] : [{ ...primary, isPrimary: true }]),
     ],
-    menus: main === undefined ? [power, more] : [more],
+    recordMenuLabel: messages.more(),
   };
 }

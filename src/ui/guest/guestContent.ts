@@ -1,7 +1,8 @@
-import type { Span } from '../../contract/page.ts';
+import type { ChoicesBlock, Span } from '../../contract/page.ts';
 import { tagsLink } from '../drafts/editActions.ts';
-import { tabs } from '../pages/blocks.ts';
+import { dropdown, tabInput, tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent } from '../pages/pageController.ts';
+import { taskListMessages } from '../tasks/taskListMessages.ts';
 import { type GuestActions, headerActions } from './guestActions.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -27,7 +28,18 @@ export function tabBlocks(
     ha: haTab,
     tasks: tasksTab,
   };
-  return layouts[tab](guest, actions);
+  return [
+    ...(tab === 'tasks' ? [{ id: 'view', ...historyViews(tab) }] : []),
+    ...layouts[tab](guest, actions),
+  ];
+}
+
+/** Returns the dropdown that switches the History tab between all changes and Proxmox's task list. */
+export function historyViews(tab: 'tasks' | 'timeline'): ChoicesBlock {
+  return dropdown(tabInput, taskListMessages.show(), tab, [
+    { value: 'timeline', label: taskListMessages.allChanges() },
+    { value: 'tasks', label: messages.tasksTitle() },
+  ]);
 }
 
 /**
@@ -40,9 +52,7 @@ export function guestPageHeader(
   tab: GuestTab,
   actions: GuestActions | null,
 ): Omit<PageContent, 'blocks'> {
-  const { header, openInProxmox, snapshots, backups, config } = guest;
-  const proxmoxButtons =
-    openInProxmox === null ? [] : [{ label: messages.openInProxmox(), action: openInProxmox }];
+  const { header, snapshots, backups, config } = guest;
   const withCount = (title: string, count: number | null): string =>
     count === null ? title : messages.tabWithCount({ title, count });
   return {
@@ -51,7 +61,7 @@ export function guestPageHeader(
     title: header.title,
     subtitle: '',
     state: stateLine(guest, actions?.readOnlyReason === null),
-    ...(actions === null ? { buttons: [] } : headerActions(guest.id, actions, proxmoxButtons)),
+    ...(actions === null ? { buttons: [] } : headerActions(actions)),
     banners: header.banners,
     tabs: tabs(tab, {
       summary: messages.summaryTitle(),
@@ -62,8 +72,9 @@ export function guestPageHeader(
       snapshots: withCount(messages.snapshotsTitle(), snapshots.count),
       backups: withCount(messages.backupsTitle(), backups.count),
       ha: guest.offersHa || tab === 'ha' ? messages.haTab() : null,
-      tasks: messages.tasksTitle(),
-      timeline: messages.timeline(),
+      // Both are views of one tab, and each has its own address.
+      tasks: tab === 'tasks' ? messages.timeline() : null,
+      timeline: tab === 'tasks' ? null : messages.timeline(),
     } satisfies Record<GuestTab, string | null>),
     ...(guest.isFound ? { record: guest.id } : {}),
     summary: guest.guest.state.label,

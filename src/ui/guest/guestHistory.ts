@@ -4,6 +4,7 @@ import { historyPageKey } from '../history/historyFilter.ts';
 import { openHistoryPage } from '../history/historyPage.ts';
 import { bannerBlock } from '../pages/blocks.ts';
 import type { ContentBlock, PageController, PageServices } from '../pages/pageController.ts';
+import { historyViews } from './guestContent.ts';
 
 /** Embeds the history of one guest as a tab of the guest page. */
 
@@ -31,7 +32,7 @@ export class GuestHistory implements Disposable {
       {
         id: 'range',
         kind: 'buttons',
-        choices: choices.filter(({ name }) => inputNames.includes(name)),
+        choices: [historyViews('timeline'), ...choices.filter(({ name }) => inputNames.includes(name))],
         buttons: [],
       },
       ...blocks,

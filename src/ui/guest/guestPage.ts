@@ -177,8 +177,6 @@ class GuestPage extends BasePage implements PageController {
         mode: name,
       });
     if (name === 'testRestore') return this.#services.run('proxbox.guest.testRestore', this.pageKey);
-    if (name === 'delete') return this.#services.run('proxbox.guest.delete', this.pageKey);
-    if (name === 'unlock') return this.#services.run('proxbox.guest.unlock', this.pageKey);
   }
 
   setVisible(isVisible: boolean): void {

@@ -1,7 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
@@ -17,7 +17,6 @@ import { isProblemTone, lastKnownState, notReportedState, withLabel } from '../.
 import { isClustered, offersHa } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { pageBanners, sortBanners } from '../banners/pageBanners.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { PlacementCache } from '../prediction/placementCache.ts';
 import { hasWebInterface } from '../proxmoxUrl.ts';
@@ -87,7 +86,7 @@ export class GuestView {
   /** For example, "VM 105 (db-01)". */
   get title(): string {
     const guest = this.#model.guest(this.id);
-    return guest === undefined ? guestLabel({ vmid: this.address?.vmid ?? '?' }) : formatGuestLabel(guest);
+    return guest === undefined ? guestTitle({ vmid: this.address?.vmid ?? '?' }) : guestTitle(guest);
   }
 
   /** Whether a model change can affect this page. */
@@ -135,7 +134,7 @@ export class GuestView {
           ? this.title
           : guestPageMessages.tab({ guest: this.title, cluster: clusterDisplayName(this.#model, entry) }),
       header: {
-        title: guest === null ? this.title : formatGuestLabel(guest),
+        title: guest === null ? this.title : guestTitle(guest),
         freshness: context?.freshness ?? notReportedState(guestPageMessages.unknownCluster()),
         banners: banners(input, ha.failover),
       },

@@ -38,7 +38,7 @@ export const guestColumns: readonly GuestColumn[] = [
   {
     id: 'name',
     title: commonMessages.guest(),
-    widthEm: 14,
+    widthEm: 13,
     cell: cells.nameCell,
     sortKey: (row) => row.nameKey,
   },
@@ -108,11 +108,11 @@ export const guestColumns: readonly GuestColumn[] = [
     sortKey: (row) => row.addresses?.sortKey ?? null,
     requiredDetails: 'addresses',
   },
-  { id: 'tags', title: messages.tags(), widthEm: 7.3, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
+  { id: 'tags', title: messages.tags(), widthEm: 6.3, cell: cells.tagsCell, sortKey: (row) => row.tagsKey },
   {
     id: 'ha',
     title: messages.ha(),
-    widthEm: 7.7,
+    widthEm: 7.2,
     cell: cells.haCell,
     sortKey: ({ guest, haState }) => (guest.haManaged === 'notManaged' ? null : stateKey(haState)),
   },
@@ -187,7 +187,8 @@ const byImportance = [
   'uptime',
   'tags',
 ];
-const checkboxAndScrollbarEm = 3;
+/** The checkbox, two buttons and the scrollbar. */
+const controlsEm = 6.7;
 
 /** Returns the priority at which a column fits next to the more important ones. The sorted column is always shown. */
 export function priorityOf(
@@ -199,6 +200,6 @@ export function priorityOf(
   if (rankOf(id) === -1) return 1;
   const widthEm = columns
     .filter((column) => rankOf(column.id) <= rankOf(id))
-    .reduce((sum, column) => sum + column.widthEm, checkboxAndScrollbarEm);
+    .reduce((sum, column) => sum + column.widthEm, controlsEm);
   return ([2, 3] as const).find((priority) => widthEm <= priorityWidthsEm[priority]) ?? 4;
 }

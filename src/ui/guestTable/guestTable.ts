@@ -2,12 +2,12 @@ import { formatCount } from '../../base/format.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { GridInput } from '../../contract/grid.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import { explainUnknownFilter } from '../../domain/queries/filters.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
-import { showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
+import { showsOnlyGuests, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import type { PageServices } from '../pages/pageController.ts';
@@ -28,6 +28,7 @@ import {
   termsOf,
   withNextSort,
 } from './guestView.ts';
+import { rowButtons } from './rowButtons.ts';
 import { selectionActions } from './selectionActions.ts';
 
 /** The guest table, with its presets, filter and operations. */
@@ -160,9 +161,16 @@ export class GuestTable implements Disposable {
         : []),
       ...(rows.isOutdated ? [{ link: messages.sortAgain(), action: input('resort') }] : []),
     ];
-    const presets = showsOnlyGuests(this.#list.index.clusters)
-      ? guestPresetNames.filter((preset) => preset === view.preset || !isAboutBackups(preset))
-      : guestPresetNames;
+    const hasBackups = !showsOnlyGuests(this.#list.index.clusters);
+    const isOneHost = singleNodeOf(this.#services.model) !== undefined;
+    const isEmpty = (preset: GuestView['preset']): boolean =>
+      guestPresets[preset].countFlags?.every((flag) => !counts.byFlag.get(flag)) === true &&
+      !(preset === 'down' && counts.byFlag.has('outage'));
+    const presets = guestPresetNames.filter(
+      (preset) =>
+        preset === view.preset ||
+        ((hasBackups || !isAboutBackups(preset)) && !(isOneHost && isEmpty(preset))),
+    );
     return {
       kind: 'toolbar',
       presets: presets.map((preset) => ({
@@ -236,10 +244,11 @@ export class GuestTable implements Disposable {
         const { tone } = worstState(state, ...(isProblemTone(row.haState.tone) ? [row.haState] : []));
         return {
           id: row.id,
-          label: guestLabel(row.guest),
+          label: guestTitle(row.guest),
           menuTags: menuTags(model, row.id),
           tone: isProblemTone(tone) ? tone : 'neutral',
           isSelected: rows.selected.has(row),
+          buttons: rowButtons(model, row.id, row.guest),
           cells: columns.map(({ cell }) => cell({ ...row, state }, nowMs)),
         };
       }),

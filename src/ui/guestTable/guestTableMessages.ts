@@ -35,6 +35,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   withSelection: '{guests}, {count} selected',
   clearSelection: 'Clear selection',
   sortAgain: 'Sort again',
+  openConsole: 'Open Console',
   more: 'More',
   partialOperation: '{operation} {count} of {total}',
   selectGuests: 'Select one or more guests first.',

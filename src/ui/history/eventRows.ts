@@ -1,6 +1,6 @@
 import { formatDay } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { guestLabel, type NamedGuest, ownName } from '../../contract/guestName.ts';
+import { guestTitle, type NamedGuest, ownName } from '../../contract/guestName.ts';
 import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
@@ -85,7 +85,7 @@ export function subjectText(
   if (isChange(event) || kind === 'guest' || kind === 'service') {
     if (vmid === null)
       return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
-    return guestLabel(recordedGuest(vmid, event.name, guestOf(vmid)));
+    return guestTitle(recordedGuest(vmid, event.name, guestOf(vmid)));
   }
   const [, prefix, name = ''] = /^(node|lrm|restart|rule|group|backup-job):(.*)$/s.exec(subject) ?? [];
   if (prefix === 'node' || prefix === 'lrm' || prefix === 'restart')

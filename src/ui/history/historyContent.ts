@@ -8,7 +8,7 @@ import type { StateView } from '../../contract/stateView.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
-import { monitorsNodes, showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
+import { monitorsNodes, showsOnlyGuests, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -34,11 +34,12 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
   const nameOf = (entry: ClusterEntry): string => clusterDisplayName(model, entry);
   const [firstEntry] = entries;
   const isSingleCluster = filter.cluster !== allClusters;
-  const scope = isSingleCluster
-    ? firstEntry === undefined
-      ? historyPageMessages.unknownCluster()
-      : nameOf(firstEntry)
-    : commonMessages.allClusters();
+  const scope =
+    isSingleCluster || singleNodeOf(model) !== undefined
+      ? firstEntry === undefined
+        ? historyPageMessages.unknownCluster()
+        : nameOf(firstEntry)
+      : commonMessages.allClusters();
   const range = rangeLabel(filter, nowMs);
   const subtitle =
     filter.guest === null
@@ -60,7 +61,7 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
     state: [{ state: freshnessOf(input, entries) }],
     choices: filterControls(input, entries),
     buttons: [pageButton('export', historyPageMessages.export())],
-    menus: [kindMenu(filter), ...(input.runs === undefined ? [] : [journalMenu])],
+    menus: [kindMenu(input), ...(input.runs === undefined ? [] : [journalMenu])],
     banners: [
       ...historyAlarmBanners(model, filter),
       ...connectionBanners(input, entries),
@@ -96,10 +97,12 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
   };
 }
 
-const journalMenu: ActionMenu = {
+/** The commands for the audit journal. */
+export const journalMenu: ActionMenu = {
   label: historyPageMessages.journal(),
   groups: [
     [
+      pageButton('openJournal', activityMessages.openJournal()),
       pageButton('verifyJournal', activityMessages.verifyJournal()),
       pageButton('exportJournal', activityMessages.exportJournal()),
     ],
@@ -193,7 +196,7 @@ function visibleSpan(
 }
 
 function freshnessOf({ model, filter, nowMs }: HistoryInput, entries: readonly ClusterEntry[]): StateView {
-  if (filter.cluster === allClusters)
+  if (filter.cluster === allClusters && singleNodeOf(model) === undefined)
     return stateView(
       historyPageMessages.clusterCount.message({ count: entries.length }),
       'neutral',

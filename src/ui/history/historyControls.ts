@@ -1,11 +1,12 @@
 import { formatDay } from '../../base/formatTime.ts';
 import { compareNatural } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { HistoryKind } from '../../contract/model/history.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { ActionMenu } from '../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
+import { singleNodeOf, usesHa } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { dropdown, pageButton } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
@@ -44,7 +45,7 @@ export function filterControls(input: HistoryInput, entries: readonly ClusterEnt
   const { fromMs, toMs } = timeRangeOf(filter, nowMs);
   const ranges = historyRanges.map((value) => ({ value, label: rangeLabels[value] }));
   return [
-    { ...clusterDropdown(model, filter.cluster), isRedundant: false },
+    clusterDropdown(model, filter.cluster),
     objectDropdown(input, entries),
     personDropdown(input),
     dropdown('result', historyPageMessages.resultColumn(), filter.isFailedOnly ? 'failed' : '', [
@@ -91,16 +92,18 @@ function objectDropdown(input: HistoryInput, entries: readonly ClusterEntry[]): 
   return dropdown('guest', historyPageMessages.object(), selected, options);
 }
 
-function personDropdown({ filter, snapshot, knownPeople = [] }: HistoryInput): ChoicesBlock {
+function personDropdown({ model, filter, snapshot, knownPeople = [] }: HistoryInput): ChoicesBlock {
   const names = new Set([
     ...knownPeople,
     ...peopleOf(snapshot),
     ...(filter.person === undefined ? [] : [filter.person]),
   ]);
-  return dropdown('person', historyPageMessages.person(), filter.person ?? '', [
+  const people = dropdown('person', historyPageMessages.person(), filter.person ?? '', [
     { value: '', label: historyPageMessages.anyone() },
     ...[...names].sort(compareNatural).map((value) => ({ value, label: nameText(value) })),
   ]);
+  const isAlone = singleNodeOf(model) !== undefined && names.size < 2 && filter.person === undefined;
+  return { ...people, isRedundant: isAlone };
 }
 
 /** Returns the people who made the loaded changes. */
@@ -108,9 +111,15 @@ export function peopleOf({ events }: HistoryInput['snapshot']): Set<string> {
   return new Set(events.flatMap(({ event }) => event.actor ?? event.user ?? []));
 }
 
+const clusterKinds: readonly HistoryKind[] = ['quorum', 'master', 'arming', 'fencing', 'service', 'rule'];
+
 /** Returns the menu of event types. Its label shows when some are hidden. */
-export function kindMenu({ kinds }: HistoryFilter): ActionMenu {
-  const all = Object.keys(kindLabels) as HistoryKind[];
+export function kindMenu({ model, filter: { kinds } }: HistoryInput): ActionMenu {
+  const host = singleNodeOf(model);
+  const hasHa = host === undefined || usesHa(model, host);
+  const all = (Object.keys(kindLabels) as HistoryKind[]).filter(
+    (kind) => hasHa || !clusterKinds.includes(kind),
+  );
   const entries = all.map((kind) => ({
     label: kindLabels[kind],
     isChecked: kinds.includes(kind),
@@ -153,7 +162,7 @@ function guestOptions(
     .slice(0, isFleet ? maxFleetGuests : undefined)
     .sort(([, a], [, b]) => compareNatural(a.entry.id, b.entry.id) || a.vmid - b.vmid)
     .map(([value, { entry, vmid, name }]) => {
-      const guest = guestLabel(recordedGuest(vmid, name, model.guest(model.guestId(entry.id, vmid))));
+      const guest = guestTitle(recordedGuest(vmid, name, model.guest(model.guestId(entry.id, vmid))));
       const cluster = clusterDisplayName(model, entry);
       return { value, label: isFleet ? historyPageMessages.guestInCluster({ guest, cluster }) : guest };
     });

@@ -6,12 +6,13 @@ import { ChangeList } from '../activity/changeList.ts';
 import { watchBanners } from '../banners/headerBanners.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { BasePage } from '../pages/basePage.ts';
+import { tabInput, tabs } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { runPageKey } from '../rolling/rollingPageKey.ts';
 import { DiffedTable } from '../table/diffedTable.ts';
 import { eventTable, type HistoryInput } from './eventTable.ts';
 import { feedSources } from './feedSources.ts';
-import { historyAlarmBanners, historyContent } from './historyContent.ts';
+import { historyAlarmBanners, historyContent, journalMenu } from './historyContent.ts';
 import { parseObjectOption, peopleOf } from './historyControls.ts';
 import { HistoryFeed } from './historyFeed.ts';
 import {
@@ -25,6 +26,7 @@ import {
   toPageKey,
 } from './historyFilter.ts';
 import { historyPageMessages } from './historyPageMessages.ts';
+import { type HistoryTab, historyTabs } from './historyTabs.ts';
 
 /** The History page: polls for events and handles changes to the filter. */
 
@@ -45,6 +47,10 @@ export function openHistoryPage(
   return filter === null ? null : new HistoryPage(filter, services, poller);
 }
 
+const firstTab = 'changes';
+/** The inputs that apply on every tab. */
+const pageInputs = [tabInput, 'cluster', 'openJournal', 'verifyJournal', 'exportJournal'];
+
 const noObject = { guest: null, guests: undefined, node: undefined } as const;
 
 class HistoryPage extends BasePage implements PageController {
@@ -56,6 +62,10 @@ class HistoryPage extends BasePage implements PageController {
   #feed: HistoryFeed;
   /** Identifies the feed's servers and queries, to detect when they change. */
   #sourcesKey = '';
+  readonly #poller: ChangesPoller | undefined;
+  #tabName = firstTab;
+  /** `null` on the first tab. */
+  #tab: HistoryTab | null = null;
   #isVisible = false;
   #timer: Disposable | null = null;
 
@@ -65,6 +75,7 @@ class HistoryPage extends BasePage implements PageController {
       this.#runs = this.disposables.add(
         new ChangeList(activeRunRows, services, poller, () => this.changed.fire()),
       );
+    this.#poller = poller;
     this.#filter = filter;
     this.#services = services;
     this.#feed = this.#newFeed();
@@ -85,13 +96,37 @@ class HistoryPage extends BasePage implements PageController {
   build(): PageContent {
     const hasChanges = this.#runs?.supportsChanges === true;
     const runs = this.#runs?.hasRows ? this.#runs.build(historyPageMessages.runsTitle()) : null;
-    return historyContent({ ...this.#input(), ...(hasChanges && { runs }) }, this.#events);
+    const content = {
+      ...historyContent({ ...this.#input(), ...(hasChanges && { runs }) }, this.#events),
+      tabs: tabs(this.#tabName, {
+        [firstTab]: historyPageMessages.changesTab(),
+        tasks: historyPageMessages.tasks(),
+        runs: hasChanges || this.#tabName === 'runs' ? historyPageMessages.runsTab() : null,
+        alarms: historyPageMessages.alarmsTab(),
+      }),
+    };
+    if (this.#tab === null) return content;
+    return {
+      ...content,
+      subtitle: '',
+      summary: '',
+      choices: [],
+      buttons: [],
+      menus: hasChanges ? [journalMenu] : [],
+      blocks: this.#tab.blocks(this.#services.clock.now()),
+    };
   }
 
   handle(input: PageInput): void | Promise<void> {
     const { name, value } = input;
     const { run } = this.#services;
+    if (this.#tab !== null && !pageInputs.includes(name)) return this.#tab.handle(input);
     switch (name) {
+      case tabInput:
+        this.#showTab(value);
+        return;
+      case 'openJournal':
+        return run('proxbox.audit.open');
       case 'cluster':
         this.#setFilter({ cluster: value, ...noObject });
         return;
@@ -144,6 +179,7 @@ class HistoryPage extends BasePage implements PageController {
 
   setVisible(isVisible: boolean): void {
     this.#runs?.setVisible(isVisible);
+    this.#tab?.setVisible(isVisible);
     this.#isVisible = isVisible;
     this.#timer?.dispose();
     this.#timer = null;
@@ -153,7 +189,22 @@ class HistoryPage extends BasePage implements PageController {
   override dispose(): void {
     this.#isVisible = false;
     this.#timer?.dispose();
+    this.#tab?.dispose();
     super.dispose();
+  }
+
+  #showTab(name: string): void {
+    const create = historyTabs.get(name);
+    const poller = this.#poller;
+    const onChange = (): void => this.changed.fire();
+    this.#tab?.dispose();
+    this.#tab =
+      create && poller
+        ? create({ services: this.#services, poller, cluster: this.#filter.cluster, onChange })
+        : null;
+    this.#tabName = this.#tab === null ? firstTab : name;
+    this.#tab?.setVisible(this.#isVisible);
+    onChange();
   }
 
   #input(): HistoryInput {
@@ -200,6 +251,7 @@ class HistoryPage extends BasePage implements PageController {
 
   #restart(): void {
     this.#feed = this.#newFeed();
+    if (this.#tab !== null) this.#showTab(this.#tabName);
     this.#read();
   }
 

@@ -1,5 +1,5 @@
 import { compareNatural, plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { HistoryEntry } from '../../contract/model/history.ts';
 import type { Strip } from '../../contract/page.ts';
@@ -139,7 +139,7 @@ function buildClusterStrips(input: StripRowsInput, entry: ClusterEntry): Strip[]
       null;
     return toStrip(
       `guest:${guestVmid}`,
-      guestLabel({ kind: guest?.kind, vmid: guestVmid, name }),
+      guestTitle({ kind: guest?.kind, vmid: guestVmid, name }),
       withBlockedIo(
         input,
         entry,

@@ -57,6 +57,8 @@ export interface Host {
   ): Promise<Pick<PageController, 'handle'>>;
   /** Returns the key of the page that has the focus, if it is of this type. */
   activePageKey(type: PageType): string | undefined;
+  /** Present if the host has a tree. Returns its selected rows, unless the user has moved on since selecting them. */
+  treeSelection?(): readonly string[];
   isPageVisible(type: PageType, pageKey: string): boolean;
   showConsole(opener: ConsoleOpener, session: ConsoleSession, options: TerminalOptions): void;
 

@@ -25,7 +25,7 @@ export interface PickOptions {
 
 export interface SearchOptions {
   readonly placeHolder: string;
-  /** Filters that are prepended to the user's query. */
+  /** Filters that are prepended to the user's query. A search without any also understands actions. */
   readonly queryPrefix: string;
   /** Returns why a record cannot be picked, or `null`. */
   readonly rejectionFor: (id: string) => OperationRejection | null;

@@ -16,7 +16,7 @@ export const nodePageMessages = defineMessages('nodePage', {
   networkTab: 'Network',
   servicesTab: 'Services',
   versionsTab: 'Versions',
-  tasksTab: 'Tasks',
+  tasksTab: 'History',
   logTab: 'System Log',
 
   shell: 'Shell',

@@ -88,6 +88,7 @@ export const overviewMessages = defineMessages('overview', {
   awaitingBackup: '{count} awaiting a first backup',
   backupsUnknown: 'The backups have not been read.',
   jobProblems: 'job problems',
+  shell: 'Shell',
   nodeDetails: 'Node Details',
   uptime: 'Up {age}',
   moreStorages: 'Other storages',

@@ -5,7 +5,7 @@ import type { CommandId } from '../../contract/commandIds.ts';
 import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
-import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
+import { monitorsNodes, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';
 import { emptyConnectionBanners, noticeBanners } from '../banners/pageBanners.ts';
 import { tourBlocks } from '../demo/demoTour.ts';
@@ -16,6 +16,7 @@ import { columns, section, text, tiles } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { parsePageParams } from '../pages/pageParams.ts';
 import { ProblemList } from '../problems/problemList.ts';
+import { RecentTasks } from '../tasks/recentTasks.ts';
 import { rollingBadge } from '../text/rollingProgress.ts';
 import { clusterFilters } from './clusterFilters.ts';
 import type { ClusterRow } from './clusterRow.ts';
@@ -30,6 +31,7 @@ import { singleNodeHeader, singleNodeTiles } from './singleNode.ts';
 /** The Overview page, which summarizes all clusters. */
 
 const maxMaps = 4;
+const maxNodesWithTasks = 3;
 
 const orderSchema = z.object({ column: z.enum(columnIds), isDescending: z.boolean() });
 
@@ -54,6 +56,7 @@ class OverviewPage extends BasePage implements PageController {
   readonly #maps = new WeakMap<ClusterRow, MapBlock>();
   /** Created when the fleet turns out to be one node. */
   #guests: GuestTable | null = null;
+  #tasks: { readonly clusterId: string; readonly list: RecentTasks } | null = null;
   #isVisible = false;
   #order: ClusterOrder;
   #filter = '';
@@ -114,6 +117,7 @@ class OverviewPage extends BasePage implements PageController {
         this.#problems.block(entries, { notices }),
         this.#clusterSection(rows, visibleRows, nowMs),
         ...this.#mapBlocks(visibleRows),
+        ...this.#taskBlocks(nowMs),
       ],
     };
   }
@@ -135,6 +139,33 @@ class OverviewPage extends BasePage implements PageController {
     this.#isVisible = isVisible;
     this.#guests?.setVisible(isVisible && singleNodeOf(this.#services.model) !== undefined);
     this.#problems.setVisible(isVisible);
+    this.#tasks?.list.setVisible(isVisible);
+  }
+
+  /** Lists the latest tasks if the fleet is one small cluster. Reading them takes a request to each node. */
+  #taskBlocks(nowMs: number): PageBlock[] {
+    const { model } = this.#services;
+    const [only, other] = model.clusters();
+    const isSmall =
+      only !== undefined &&
+      other === undefined &&
+      monitorsNodes(only) &&
+      model.index(only.id).ids.node.size <= maxNodesWithTasks;
+    const clusterId = isSmall ? only.id : undefined;
+    if (clusterId !== this.#tasks?.clusterId) {
+      this.#tasks?.list.dispose();
+      this.#tasks =
+        clusterId === undefined
+          ? null
+          : { clusterId, list: new RecentTasks(this.#services, clusterId, () => this.changed.fire()) };
+      this.#tasks?.list.setVisible(this.#isVisible);
+    }
+    return this.#tasks === null ? [] : [this.#tasks.list.summary(nowMs)];
+  }
+
+  override dispose(): void {
+    this.#tasks?.list.dispose();
+    super.dispose();
   }
 
   #singleNodeContent(row: ClusterRow, notices: readonly Banner[], nowMs: number): PageContent {
@@ -150,6 +181,7 @@ class OverviewPage extends BasePage implements PageController {
         tiles('totals', ...singleNodeTiles(model, row)),
         this.#problems.block([row.entry], { isBrief: true, notices: [] }),
         ...this.#guests.blocks(nowMs, { isCompact: true }),
+        ...this.#taskBlocks(nowMs),
       ],
     };
   }

@@ -41,7 +41,10 @@ export function singleNodeHeader(
     ],
     buttons: entry.record.onlyMyGuests
       ? []
-      : [{ label: overviewMessages.nodeDetails(), action: { kind: 'open', id } }],
+      : [
+          { label: overviewMessages.shell(), action: { kind: 'console', id } },
+          { label: overviewMessages.nodeDetails(), action: { kind: 'open', id } },
+        ],
     menus: createMenus(entry),
     record: id,
     menuTags: menuTags(model, id),

@@ -3,6 +3,7 @@ import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { isClustered, offersCreation, showsOnlyGuests, usesHa } from '../../domain/summary/fleetShape.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
+import { listsApprovals } from '../changes/listsApprovals.ts';
 import { hiddenClusterOperations } from '../operations/hiddenOperations.ts';
 import { checkWriteAccess, inapplicableReason } from '../operations/operationChecks.ts';
 import { suppressionRows } from '../silences/suppressionRows.ts';
@@ -68,6 +69,7 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
       ]),
     ),
     creation: entries.length === 0 || entries.some(offersCreation),
+    severalClusters: entries.length > 1,
     node: !showsOnlyGuests(entries),
     aggregator: model.connections.some(({ kind }) => kind === 'aggregator'),
     silence: suppressionRows(model, null, nowMs).length > 0,
@@ -79,7 +81,7 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
 export function changesContext(snapshots: readonly ChangesSnapshot[]): Readonly<Record<string, boolean>> {
   return {
     'proxbox.supportsChanges': snapshots.some(({ supportsChanges }) => supportsChanges === true),
-    'proxbox.has.request': snapshots.some(({ requests }) => requests.length > 0),
+    'proxbox.has.request': listsApprovals(snapshots),
     'proxbox.has.rollingUpdate': snapshots.some(({ rollingUpdates = [] }) => rollingUpdates.length > 0),
   };
 }

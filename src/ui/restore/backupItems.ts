@@ -3,7 +3,7 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { BackupList, ListedBackup } from '../../contract/operate/restore.ts';
 import { ownerVmidOf, withFormerBackups } from '../../contract/operate/restore.ts';
 import { backupVerdictState } from '../../domain/states/backupStates.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestTitle } from '../changes/planText.ts';
 import { escapeIcons } from '../text/markdown.ts';
 import { restoreViewMessages as messages } from './restoreViewMessages.ts';
 
@@ -60,7 +60,7 @@ export function backupRows(list: BackupList, guestOf: GuestLookup, nowMs: number
         backup.notes,
       ];
       return {
-        label: `${problem === undefined || backup.verdict === 'unknown' ? '' : '$(error) '}${escapeIcons(formatGuestLabel(exists ? { kind, vmid, name: guest.name } : { ...backup, name: backup.owner?.name ?? null }))}`,
+        label: `${problem === undefined || backup.verdict === 'unknown' ? '' : '$(error) '}${escapeIcons(formatGuestTitle(exists ? { kind, vmid, name: guest.name } : { ...backup, name: backup.owner?.name ?? null }))}`,
         description: joinParts(description),
         detail: joinParts(detail),
         value: { backup },

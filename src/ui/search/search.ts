@@ -1,4 +1,5 @@
 import type { CommandId } from '../../contract/commandIds.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedState, withRelatedProblems } from '../../domain/effective/displayedState.ts';
 import { problemIds } from '../../domain/effective/problemIds.ts';
@@ -11,7 +12,7 @@ import { queryMessages } from '../../domain/queries/queryMessages.ts';
 import { matchesTerms, parseQuery, type SearchableRecord } from '../../domain/queries/searchTerms.ts';
 import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
 import { clusterState } from '../../domain/summary/clusterState.ts';
-import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { nameText, resourceTitle, storageLabel } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -38,6 +39,8 @@ export interface SearchHit {
   readonly icon: string | null;
   readonly state: StateView;
   readonly target: RowTarget<CommandId>;
+  /** The page of the Proxmox web interface that the target's command opens. */
+  readonly page?: string;
 }
 
 export interface SearchResult {
@@ -331,11 +334,11 @@ function toHit(
       resource.vmid === null
         ? defaultTarget
         : { kind: 'guest', guestId: model.guestId(entry.id, resource.vmid) };
-    return hit(id, resourceLabel(resource), [cluster, resource.node, state.label], state, target);
+    return hit(id, resourceTitle(resource), [cluster, resource.node, state.label], state, target);
   }
   const guest = model.guest(id);
   if (guest !== undefined)
-    return hit(id, guestLabel(guest), [address ?? null, cluster, guest.node, state.label], state, {
+    return hit(id, guestTitle(guest), [address ?? null, cluster, guest.node, state.label], state, {
       kind: 'guest',
       guestId: id,
     });
@@ -367,7 +370,8 @@ function hit(
     id,
     label: escapeIcons(label),
     description: escapeIcons(
-      facts
+      // A standalone node has the name of its cluster.
+      [...new Set(facts)]
         .filter((fact) => fact !== null)
         .map((fact) => nameText(fact))
         .join(' · '),

@@ -2,13 +2,13 @@ import { formatNameList } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { compareNatural, plainText, toSentence } from '../../base/text.ts';
 import type { FailedTasks } from '../../contract/model/failedTasks.ts';
-import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
+import type { Block, ChoicesBlock, PageBlock, PageInput } from '../../contract/page.ts';
 import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
-import { dropdown, text } from '../pages/blocks.ts';
+import { buttons, dropdown, section, text } from '../pages/blocks.ts';
 import { requestErrorText, staleDataText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
@@ -17,13 +17,14 @@ import { taskListMessages as messages } from './taskListMessages.ts';
 
 const pollIntervalMs = 10_000;
 const maxRows = 200;
+const summaryRows = 5;
 const filterInput = 'taskFilter';
 
 interface PolledTasks extends FailedTasks {
   readonly readAtMs: number;
 }
 
-/** The Tasks tab of a cluster or node. It polls only while it is visible. */
+/** The tasks of a cluster or node. It polls only while it is visible. */
 export class RecentTasks implements Disposable {
   readonly #services: PageServices;
   readonly #recordId: string;
@@ -44,27 +45,45 @@ export class RecentTasks implements Disposable {
     });
   }
 
-  blocks(nowMs: number): PageBlock[] {
-    const { value, error } = this.#poller;
-    const entry = this.#services.model.entryOf(this.#recordId);
+  /** @param clusters the History page's choice of a cluster, which replaces the button that leads to that page. */
+  blocks(nowMs: number, clusters?: ChoicesBlock): PageBlock[] {
     const filter = dropdown(filterInput, messages.show(), this.#isFailedOnly ? 'failed' : 'all', [
       { value: 'all', label: messages.all() },
       { value: 'failed', label: messages.failed() },
     ]);
+    const allChanges = {
+      label: messages.showAllChanges(),
+      action: { kind: 'timeline', id: this.#recordId },
+    } as const;
+    return [
+      {
+        id: filterInput,
+        ...buttons(clusters ? null : allChanges),
+        choices: clusters ? [clusters, filter] : [filter],
+      },
+      ...this.#listBlocks(nowMs, maxRows).map((block, index) => ({
+        ...block,
+        id: block.kind === 'list' ? 'tasks' : `taskNote${index}`,
+      })),
+    ];
+  }
+
+  /** Returns the latest few tasks as a section of another page. */
+  summary(nowMs: number): PageBlock {
+    return section('recentTasks', messages.recent(), ...this.#listBlocks(nowMs, summaryRows));
+  }
+
+  #listBlocks(nowMs: number, rowLimit: number): Block[] {
+    const { value, error } = this.#poller;
+    const entry = this.#services.model.entryOf(this.#recordId);
     const blocks: Block[] = [];
     if (error !== null)
       blocks.push(
         warningNotice(requestErrorText(error, entry?.connection), staleDataText(value?.readAtMs ?? null)),
       );
     else if (value === null) blocks.push(text([{ muted: messages.loading() }]));
-    if (value !== null && entry !== undefined) blocks.push(...this.#content(entry, value, nowMs));
-    return [
-      { id: filterInput, ...filter },
-      ...blocks.map((block, index) => ({
-        ...block,
-        id: block.kind === 'list' ? 'tasks' : `taskNote${index}`,
-      })),
-    ];
+    if (value !== null && entry !== undefined) blocks.push(...this.#content(entry, value, nowMs, rowLimit));
+    return blocks;
   }
 
   handles({ name }: PageInput): boolean {
@@ -97,6 +116,7 @@ export class RecentTasks implements Disposable {
     entry: ClusterEntry,
     { tasks, unreadableNodes, truncatedNodes }: PolledTasks,
     nowMs: number,
+    rowLimit: number,
   ): Block[] {
     // Without Sys.Audit on the nodes, Proxmox lists only the token's own tasks.
     const hiddenReason = explainHiddenData(entry.record, 'load');
@@ -115,9 +135,13 @@ export class RecentTasks implements Disposable {
     );
     const visibleTasks = tasks.filter(
       ({ startSeconds, endSeconds }, index) =>
-        endSeconds === null || (index < maxRows && (startSeconds ?? 0) >= completeSinceSeconds),
+        endSeconds === null || (index < rowLimit && (startSeconds ?? 0) >= completeSinceSeconds),
     );
-    const options = { nowMs, showsGuest: true, showsNode: !this.#isNode };
+    const options = {
+      nowMs,
+      showsGuest: true,
+      showsNode: !this.#isNode && entry.record.mode !== 'standalone',
+    };
     return [
       ...warnings,
       taskList(this.#services.model, entry, visibleTasks, options),

@@ -12,6 +12,9 @@ export const taskListMessages = defineMessages('taskList', {
   via: 'via {user}',
 
   show: 'Show',
+  allChanges: 'All changes',
+  showAllChanges: 'Show All Changes',
+  recent: 'Recent tasks',
   all: 'All tasks',
   failed: 'Errors and warnings',
   loading: 'Checking tasks…',

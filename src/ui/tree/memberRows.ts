@@ -1,3 +1,4 @@
+import { guestTitle } from '../../contract/guestName.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { displayedState, isOnOfflineNode } from '../../domain/effective/displayedState.ts';
 import { downGuestMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
@@ -11,7 +12,7 @@ import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
-import { guestLabel, nameText, resourceLabel, storageLabel } from '../../domain/text/labels.ts';
+import { nameText, resourceTitle, storageLabel } from '../../domain/text/labels.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import { guestTreeTags, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -174,7 +175,7 @@ function resourceRow(
     row: toRow({
       ...base.parts,
       icon: isRunning ? guestState.icon : base.parts.icon,
-      label: displayedGuest === undefined ? resourceLabel(resource) : guestLabel(displayedGuest),
+      label: displayedGuest === undefined ? resourceTitle(resource) : guestTitle(displayedGuest),
       guest,
       facts: [
         ...(isRunning ? [guestState.label, treeMessages.haManaged()] : stateFacts),
@@ -204,7 +205,7 @@ function guestRow(model: FleetModel, id: string, rowContext: MemberRowContext): 
     isTimeDependent: state.sinceMs !== null,
     row: toRow({
       ...base.parts,
-      label: guestLabel(guest),
+      label: guestTitle(guest),
       guest,
       facts: [
         outageFact(model, id, state) ?? stateFact(state, stateText(state, rowContext.nowMs)),

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
+import { guestTitle, type NamedGuest } from '../../contract/guestName.ts';
 
 /** Fits the description of a tree row into the default width of the side bar. */
 
@@ -78,14 +78,14 @@ export function fitGuestRow(
   guest: NamedGuest,
   facts: readonly RowFact[],
 ): { readonly description: string; readonly shortLabel?: string } {
-  const width = guestWidth - guestLabel(guest).length;
+  const width = guestWidth - guestTitle(guest).length;
   const description = fitDescription(facts, width);
   const name = plainText(guest.name ?? '', 60);
   const length = Math.max(minGuestNameLength, name.length + width - description.length);
   if (name.length <= length + 1) return { description };
   // An ellipsis is as wide as two letters.
   const shortName = `${name.slice(0, length - guestNameSuffixLength - 2)}…${name.slice(-guestNameSuffixLength)}`;
-  return { description, shortLabel: guestLabel({ ...guest, name: shortName }) };
+  return { description, shortLabel: guestTitle({ ...guest, name: shortName }) };
 }
 
 /** Returns a list view row's fitted description, and a tooltip that starts with the full text of the row. */

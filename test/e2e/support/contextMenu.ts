@@ -35,7 +35,7 @@ export class ContextMenu {
     );
   }
 
-  /** Chooses an entry. An entry of a submenu is written as `Power > Start Guest`. */
+  /** Chooses an entry. An entry of a submenu is written as `Copy > Copy Name`. */
   async choose(path: string): Promise<void> {
     const [entry = '', submenu] = path.split(' > ').reverse();
     let isPressed = false;

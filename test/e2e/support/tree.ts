@@ -124,7 +124,7 @@ export class Tree {
     return this.#menu(label).open(submenu);
   }
 
-  /** Chooses an entry of a row's context menu. An entry of a submenu is written as `Power > Start Guest`. */
+  /** Chooses an entry of a row's context menu. An entry of a submenu is written as `Copy > Copy Name`. */
   chooseInContextMenu(label: string, path: string): Promise<void> {
     return this.#menu(label).choose(path);
   }

@@ -128,10 +128,10 @@ describe('a guest that was destroyed', () => {
       ]),
     );
     assert.deepEqual([...new Set(table.rows.map(({ groups }) => groups?.subject))].sort(), [
-      'VMID 103 (old-web)',
-      'VMID 900 (old-db)',
+      'old-db (VMID 900)',
+      'old-web (VMID 103)',
     ]);
-    assert.ok(strips.some(({ label }) => label === 'VMID 900 (old-db)'));
+    assert.ok(strips.some(({ label }) => label === 'old-db (VMID 900)'));
   });
 });
 
@@ -246,7 +246,7 @@ describe('event descriptions', () => {
     );
     assert.equal(
       subjectText(buildEvent({ ...task, to: null }), (vmid) => ({ kind: 'lxc', vmid, name: 'db' })),
-      'CT 101 (db)',
+      'db (CT 101)',
     );
   });
 
@@ -404,7 +404,7 @@ describe('timeline page', () => {
         'pve1',
         'pve2',
         'pve3',
-        'VM 101 (guest-101)',
+        'guest-101 (VM 101)',
       ],
     );
     assert.deepEqual(summarize(page.strips.find(({ label }) => label === 'pve3')?.segments ?? []), [
@@ -417,7 +417,7 @@ describe('timeline page', () => {
       [
         ['', historyPageMessages.allGuests()],
         ...['pve1', 'pve2', 'pve3'].map((node) => [`node:${node}`, node]),
-        ['101', 'VMID 101 (db-01)'],
+        ['101', 'db-01 (VMID 101)'],
       ],
     );
     assert.deepEqual(page.table.rows[0]?.open, { kind: 'open', id: 'cluster:demo.prod', tab: 'ha' });
@@ -443,7 +443,7 @@ describe('timeline page', () => {
     const page = await pageOf(fixture);
     const of = (title: string): string[] =>
       summarize(page.strips.find(({ label }) => label === title)?.segments ?? []);
-    assert.deepEqual(of('VM 103 (guest-103)'), [
+    assert.deepEqual(of('guest-103 (VM 103)'), [
       `${onNode(guestStateMessages.stopped(), 'pve3')} 60-50`,
       `${runningOn('pve3')} 50-40`,
       `${unknown} 40-30`,
@@ -492,8 +492,8 @@ describe('timeline page', () => {
     it('shows guests that have been down since before the time range', async () => {
       const fixture = fixtureWith([]);
       onlyConnection(fixture).change({ nodes: [buildOfflineNode('pve1', ago(90))] });
-      assert.deepEqual(await stripOf(fixture, 'VM 103 (guest-103)'), [`${downWith('pve1')} 60-0`]);
-      assert.deepEqual(await stripOf(fixture, 'VM 101 (guest-101)'), [`${downWith('pve1')} 60-0`]);
+      assert.deepEqual(await stripOf(fixture, 'guest-103 (VM 103)'), [`${downWith('pve1')} 60-0`]);
+      assert.deepEqual(await stripOf(fixture, 'guest-101 (VM 101)'), [`${downWith('pve1')} 60-0`]);
     });
   });
 
@@ -552,7 +552,7 @@ describe('timeline page', () => {
     );
     assert.deepEqual(
       page.strips.map(({ label }) => label),
-      [quorumLabel, 'VM 101 (guest-101)'],
+      [quorumLabel, 'guest-101 (VM 101)'],
     );
   });
 

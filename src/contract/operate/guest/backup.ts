@@ -10,7 +10,7 @@ export const backup = declareGuestOperation({
   icon: 'archive',
   command: 'proxbox.guest.backup',
   privileges: ['VM.Backup'],
-  menu: 'manage@1',
+  menu: 'daily@7',
   options: {
     storage: {
       type: 'text',

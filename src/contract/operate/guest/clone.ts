@@ -13,7 +13,7 @@ export const clone = declareGuestOperation({
   preview: 'placement',
   privileges: ['VM.Clone'],
   optionPrivileges: poolPrivileges,
-  menu: 'manage@2',
+  menu: 'top@2',
   options: {
     name: {
       type: 'text',

@@ -57,7 +57,7 @@ export interface GuestOperationDeclaration<
   readonly icon: string;
   readonly command: OperationCommandId;
   /** Position in a guest's context menu or one of its submenus. `null` if the operation is not in the menu. */
-  readonly menu: `${'top' | 'power' | 'snapshots' | 'manage'}@${number}` | null;
+  readonly menu: `${'daily' | 'top' | 'snapshots' | 'manage'}@${number}` | null;
 
   /** Returns the initial values of the form. */
   defaultOptions?(guest: { readonly name: string | null }, now: Date): Partial<OptionsOf<Declarations>>;

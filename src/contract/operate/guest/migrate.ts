@@ -25,7 +25,7 @@ export const migrate = declareGuestOperation({
   privileges: ['VM.Migrate'],
   optionPrivileges: ({ guestPath, options }) =>
     options.storage === undefined ? [] : privilegesOn(guestPath, 'VM.Config.Disk'),
-  menu: 'top@2',
+  menu: 'top@1',
   options: {
     target: targetNode,
     storage: {

@@ -21,7 +21,7 @@ export const snapshot = declareGuestOperation({
   icon: 'device-camera',
   command: 'proxbox.guest.snapshot',
   privileges: ['VM.Snapshot'],
-  menu: 'snapshots@1',
+  menu: 'daily@6',
   options: {
     name: {
       ...snapshotName,

@@ -39,7 +39,7 @@ function editableNotes(context: FlowContext, edited: EditedGuest): EditableText 
         (codes) =>
           codes.includes('changed_since_edit')
             ? { summary, reviseButton: messages.compareNotes() }
-            : { summary },
+            : { summary, isConfirmed: description !== '' && codes.length === 0 },
       );
       if (result === 'applied') baseline = redactFreeText(description);
       if (result !== 'revise') return;

@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import { guestTitle } from '../../../contract/guestName.ts';
 import {
   createBackupJob as declaration,
   defaultBackupSchedule,
@@ -7,7 +8,6 @@ import type { GuestOperationOptions } from '../../../contract/operate/guest/gues
 import { keepAll } from '../../../contract/operate/retention.ts';
 import { alarmMessages } from '../../../domain/alarms/alarmMessages.ts';
 import { proposeJobStorage } from '../../../domain/alarms/rules/jobStorage.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
 import { planHeading } from '../../drafts/planSummary.ts';
 import { optional } from '../../drafts/settingInputs.ts';
 import type { Form, FormPlan } from '../../forms/form.ts';
@@ -83,7 +83,7 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
       const vmids = new Set(
         fields.checklist('guests', {
           label: messages.guests(),
-          options: guests.map((guest) => ({ value: String(guest.vmid), label: formatGuestLabel(guest) })),
+          options: guests.map((guest) => ({ value: String(guest.vmid), label: guestTitle(guest) })),
           initial: [],
           minCount: 1,
         }),

@@ -3,7 +3,7 @@ import type { FormOption } from '../../../contract/form.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { haComment, haSectionName } from '../../../contract/operate/haSchemas.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
-import { resourceLabel } from '../../../domain/text/labels.ts';
+import { resourceTitle } from '../../../domain/text/labels.ts';
 import { optional, wholeNumber } from '../../drafts/settingInputs.ts';
 import { nameOptions } from '../../drafts/sourceOptions.ts';
 import type { FormFields } from '../../forms/formFields.ts';
@@ -99,7 +99,7 @@ function resourceOptions({ model, clusterId }: HaSection<unknown>, members: read
   return [
     ...resources.map((resource) => ({
       value: resource.sid,
-      label: resourceLabel(resource),
+      label: resourceTitle(resource),
       detail: describeResource(resource),
     })),
     // A member that is not listed must not silently leave the rule.

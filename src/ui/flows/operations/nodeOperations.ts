@@ -1,10 +1,10 @@
 import { plainText } from '../../../base/text.ts';
+import { guestTitle } from '../../../contract/guestName.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import {
   drainLines,
@@ -273,7 +273,7 @@ async function pickGuests(
   if (undecided.length === 0) return [];
   const chosen = await context.host.pickMany(
     undecided.map((step) => ({
-      label: formatGuestLabel(step),
+      label: guestTitle(step),
       description: plainText(step.reason ?? '', 200),
       vmid: step.vmid,
     })),

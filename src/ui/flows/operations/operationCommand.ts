@@ -1,5 +1,6 @@
 import { formatBytes } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
+import { guestTitle } from '../../../contract/guestName.ts';
 import {
   declarationOf,
   type GuestOperation,
@@ -109,7 +110,7 @@ async function narrowTargets(
     const sizeBytes = guest.maxDiskBytes ?? 0;
     const description =
       sizeBytes === 0 ? '' : operationCommandMessages.diskSize({ size: formatBytes(sizeBytes) });
-    return { id, sizeBytes, label: formatGuestLabel(guest), description };
+    return { id, sizeBytes, label: guestTitle(guest), description };
   });
   const chosen = await context.host.pick(
     rows.sort((a, b) => b.sizeBytes - a.sizeBytes),

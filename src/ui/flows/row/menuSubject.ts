@@ -1,4 +1,5 @@
-import { guestLabel, nameText, resourceLabel, storageLabel } from '../../../domain/text/labels.ts';
+import { guestTitle } from '../../../contract/guestName.ts';
+import { nameText, resourceTitle, storageLabel } from '../../../domain/text/labels.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 
@@ -10,11 +11,11 @@ export function menuSubject({ model, selections }: FlowContext, id: string): str
   const storage = model.storage(id);
   if (guest !== undefined && selected.length > 1 && selected.includes(id))
     return operationCommandMessages.guestWithSelection({
-      guest: guestLabel(guest),
+      guest: guestTitle(guest),
       count: selected.length - 1,
     });
-  if (guest !== undefined) return guestLabel(guest);
-  if (resource !== undefined) return resourceLabel(resource);
+  if (guest !== undefined) return guestTitle(guest);
+  if (resource !== undefined) return resourceTitle(resource);
   if (storage !== undefined) return storageLabel(storage);
   return nameText((model.cluster(id) ?? model.node(id) ?? model.rule(id) ?? model.group(id))?.name ?? id);
 }

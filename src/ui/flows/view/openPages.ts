@@ -3,7 +3,9 @@ import { allClusters } from '../../../domain/fleet/clusterNames.ts';
 import { clusterPageKey, parseClusterPageKey, parseClusterTab } from '../../cluster/clusterPageKey.ts';
 import { nodePageMessages } from '../../node/nodePageMessages.ts';
 import { tabInput } from '../../pages/blocks.ts';
+import { guestIdFor, pickGuest } from '../chooseGuests.ts';
 import { knownRecordId, rowIdOf } from '../commandArguments.ts';
+import { currentId } from '../commandContext.ts';
 import { commandMessages, pickerMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { chooseTarget } from '../netbox/netboxTarget.ts';
@@ -40,6 +42,16 @@ export async function showCapacity({ model, host }: FlowContext, argument: unkno
 export async function showGuest({ host }: FlowContext, guestId: string, option: unknown): Promise<void> {
   const page = await host.openPage('proxbox.guest', guestId);
   if (typeof option === 'string') await page.handle({ kind: 'input', name: 'tab', value: option });
+}
+
+/** Opens the guest that the command was invoked on or that is selected. Prompts if there is none, or it is already open. */
+export async function openGuest(context: FlowContext, argument: unknown, tab: unknown): Promise<void> {
+  const current = currentId(context);
+  const selected = current === context.host.activePageKey('proxbox.guest') ? undefined : current;
+  const id =
+    guestIdFor(context, argument ?? selected) ??
+    (await pickGuest(context, 'is:guest', pickerMessages.selectGuestToOpen()));
+  if (id !== undefined) await showGuest(context, id, tab);
 }
 
 /** Opens the differences between Proxmox and NetBox. */
@@ -101,10 +113,14 @@ async function showOverview(context: FlowContext): Promise<void> {
   await context.host.runCommand('proxbox.showOverview');
 }
 
-/** Searches all clusters and opens the page of the selected object, or reveals it in the tree if it has no page. */
+/** Searches all clusters and opens the page of the selected object, or runs the action that the user typed. */
 export async function searchEverything(context: FlowContext): Promise<void> {
   const hit = await pickBySearch(context, '', commandMessages.searchPlaceholder());
   if (hit === undefined) return;
   if (hit.target.kind === 'guest') await context.host.runCommand('proxbox.guest.open', hit.target.guestId);
-  else await context.host.runCommand(hit.target.command, hit.target.argument);
+  else
+    await context.host.runCommand(
+      hit.target.command,
+      hit.page === undefined ? hit.target.argument : { id: hit.target.argument, page: hit.page },
+    );
 }

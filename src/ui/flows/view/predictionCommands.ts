@@ -7,6 +7,7 @@ import { isLossKey, predictionPageKey } from '../../prediction/scenarioKeys.ts';
 import { scenarioMessages } from '../../prediction/scenarioMessages.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import { argumentText, knownRecordId, rowIdsOf } from '../commandArguments.ts';
+import { argumentOrCurrent } from '../commandContext.ts';
 import { commandMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
@@ -15,7 +16,7 @@ import { whatIfLost } from './backupCommands.ts';
 /** Opens the maintenance readiness check for the selected node. Prompts for a node if none is selected. */
 export async function checkMaintenance(context: FlowContext, argument: unknown): Promise<void> {
   const { model } = context;
-  const commandTarget = knownRecordId(model, argument) ?? '';
+  const commandTarget = knownRecordId(model, argumentOrCurrent(context, argument)) ?? '';
   const id =
     model.node(commandTarget) === undefined
       ? (await pickBySearch(context, 'is:node', commandMessages.selectMaintenanceNode()))?.id

@@ -1,7 +1,8 @@
 /** Conditions that select the rows of the Clusters tree and of the pages. */
 
 /** A fact about the window that a menu item can require. The names are VS Code's context keys. */
-export type MenuFlag = 'proxbox.supportsChanges' | 'proxbox.hasNetBox' | 'isWorkspaceTrusted';
+export type MenuFlag = (typeof menuFlags)[number];
+export const menuFlags = ['proxbox.supportsChanges', 'proxbox.hasNetBox', 'isWorkspaceTrusted'] as const;
 
 export interface TreeCondition {
   /** A regular expression for `TreeRow.contextValue`. */

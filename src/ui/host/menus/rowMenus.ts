@@ -13,7 +13,10 @@ import {
 } from './menuConditions.ts';
 import { menuMessages } from './menuMessages.ts';
 
-/** The context menus of the rows in the Clusters tree and on the pages. A row has about ten top-level entries. */
+/**
+ * The menus of records. One item appears in the tree, in tables and on the record's page, and its command gets the open
+ * or selected record in the Command Palette.
+ */
 
 /** A command or a submenu in a menu. */
 export interface MenuItem extends Rows {
@@ -36,6 +39,8 @@ const trusted = 'isWorkspaceTrusted';
 const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
 const linkableKinds = 'cluster|node|guest|ha';
 const notTemplate = guests(without('template'), 'snapshot');
+/** On a read-only cluster, the entry that enables write access takes the place of the edits. */
+const editable = guests(without('reason_writesOff'), 'reason_writesOff');
 const clustered = (kinds: string): Required<Rows> => rows(kinds, without('standalone'), 'standalone');
 const monitored = (kinds: string): Rows => rows(kinds, without('onlyGuests'), 'onlyGuests');
 const withStorage = (kinds: string): Rows => rows(kinds, without('noCreation'), 'noCreation');
@@ -48,23 +53,25 @@ const managed: Rows = {
 };
 
 /** Returns the guest operations that declare their position in this menu. */
-function guestOperations(menu: string): MenuItem[] {
+function guestOperations(menu: string, section = '3_operate'): MenuItem[] {
   return guestOperationNames.flatMap((operation) => {
     const { command, menu: position } = declarationOf(operation);
     if (position?.startsWith(`${menu}@`) !== true) return [];
-    const group = position.replace(menu, '3_operate');
+    const group = position.replace(menu, section);
     return [item(command.slice('proxbox.'.length), group, guests(without(operation), operation), writes)];
   });
 }
 
 /** The top-level entries. The editor hides a submenu that has no items for the row. */
 export const rowMenu: readonly MenuItem[] = [
+  item('row.openConsole', '0_daily@1', notTemplate),
+  ...guestOperations('daily', '0_daily'),
+
   item('cluster.open', '1_open@1', rows('cluster')),
   item('openNode', '1_open@1', rows('node')),
   item('guest.open', '1_open@1', guests()),
   item('connection.test', '1_open@1', inTree(rows('connection'))),
   item('row.openConsole', '1_open@2', rows('node')),
-  item('row.openConsole', '1_open@2', notTemplate),
   item('cluster.openHaStatus', '1_open@2', clustered('cluster')),
   item('cluster.whatIf', '1_open@3', monitored('cluster|node|storage')),
   item('guest.export', '8_export', rows('cluster')),
@@ -79,14 +86,16 @@ export const rowMenu: readonly MenuItem[] = [
   item('connection.updateKey', '2_remedy', inTree(rows('cluster', having('key')))),
   item('connection.reviewCertificate', '2_remedy', inTree(rows('cluster', having('certificate')))),
 
-  item('menu.power', '3_operate@1', rows('node|guest|ha')),
+  item('menu.power', '3_operate@1', rows('node')),
   ...guestOperations('top'),
   item('menu.maintenance', '3_operate@3', clustered('node')),
   item('menu.snapshots', '3_operate@3', notTemplate),
   item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
   item('guest.restoreBackup', '3_operate@5', rows('storage'), trusted, writes),
-  // On a read-only cluster, the entry that enables write access takes its place.
-  item('menu.edit', '3_operate@5', guests(without('reason_writesOff'), 'reason_writesOff'), trusted, writes),
+  item('storage.freeSpace', '3_operate@4', rows('storage'), trusted, writes),
+  item('guest.editHardware', '1_open@3', editable, trusted, writes),
+  item('guest.editNotes', '1_open@4', editable, trusted, writes),
+  item('menu.edit', '3_operate@5', editable, trusted, writes),
   item('menu.create', '3_operate@5', withStorage('cluster|node'), trusted, writes),
   item('menu.manage', '3_operate@6', rows('cluster|guest|ha')),
   item('menu.alarms', '3_operate@7', rows('cluster|node|storage')),
@@ -107,7 +116,6 @@ export const submenus: Readonly<
   power: {
     label: menuMessages.power(),
     items: [
-      ...guestOperations('power'),
       item('node.reboot', '3_operate@1', onlineNode, writes),
       item('node.shutDown', '3_operate@2', rows('node', without('lost'), 'shut_down_node'), writes),
       item('node.wake', '3_operate@3', rows('node', having('lost'), 'wake_node'), writes),
@@ -172,10 +180,9 @@ export const submenus: Readonly<
     label: menuMessages.edit(),
     items: [
       item('guest.editTags', '1_options@1', guests()),
-      item('guest.editNotes', '1_options@2', guests()),
       item('guest.rename', '1_options@3', guests()),
       item('guest.editStartAtBoot', '1_options@4', notTemplate),
-      item('guest.editHardware', '2_hardware', guests()),
+      item('guest.resizeDisk', '2_hardware', notTemplate),
       item('guest.export', '3_document@2', guests()),
     ],
   },

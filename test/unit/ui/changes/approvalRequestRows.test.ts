@@ -8,7 +8,6 @@ import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewM
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import type { ListRow } from '../../../../src/ui/changes/listRow.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
-import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { meWith, nowMs, ownRequest, requestWith, snapshotWith } from './approvalRequestSupport.ts';
 
@@ -46,13 +45,13 @@ describe('the rows of the Approvals view', () => {
     assert.ok(rows[1]?.children[0]?.tooltip.includes(`${details} · 2h · ${expiration}`));
     assert.deepEqual(outline(rows), [
       `${identity} | prod-api`,
-      [approvalViewMessages.groupMine(), `VM 105 (db-01) | ${details}`],
-      [approvalViewMessages.groupOthers(), `VM 106 (web) | ${details}`],
+      [approvalViewMessages.groupMine(), `db-01 (VM 105) | ${details}`],
+      [approvalViewMessages.groupOthers(), `web (VM 106) | ${details}`],
       [
         approvalViewMessages.groupApproved(),
         `VM 107 | prod · ${requestStateMessages.approved({ approver: 'tom' })}`,
       ],
-      [approvalViewMessages.groupClosed(), `VM 108 (db-01) | prod · ${requestStateMessages.expired()}`],
+      [approvalViewMessages.groupClosed(), `db-01 (VM 108) | prod · ${requestStateMessages.expired()}`],
     ]);
   });
 
@@ -62,7 +61,7 @@ describe('the rows of the Approvals view', () => {
       group?.children[0]?.accessibleLabel,
       [
         destroyRequestMessages.title({ id: 42 }),
-        vmLabel(105, 'db-01'),
+        'db-01 (VM 105)',
         approvalViewMessages.onCluster({ cluster: 'prod' }),
         requestStateMessages.needsYourApproval(),
         approvalViewMessages.requestedBy({ user: 'mira' }),

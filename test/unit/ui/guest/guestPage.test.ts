@@ -26,7 +26,6 @@ import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts'
 import { placementViewMessages } from '../../../../src/ui/prediction/placementViewMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import { buildCopy, buildCoverage } from '../../../support/backupFixtures.ts';
-import { vmLabel } from '../../../support/expectedTexts.ts';
 import {
   buildCluster,
   buildDetail,
@@ -271,7 +270,7 @@ describe('guest page', () => {
     const { model } = openModel({ demo: buildFleet() });
     const view = new GuestView(model, 'guest:demo.prod/101');
     assert.deepEqual(view.address, { connectionId: 'demo', cluster: 'prod', vmid: 101 });
-    assert.deepEqual([view.clusterId, view.title], ['cluster:demo.prod', vmLabel(101, 'guest-101')]);
+    assert.deepEqual([view.clusterId, view.title], ['cluster:demo.prod', 'guest-101 (VM 101)']);
     assert.equal(new GuestView(model, 'guest:demo.prod/999').title, 'VMID 999');
     assert.equal(new GuestView(model, 'nonsense').address, null);
   });
@@ -534,7 +533,7 @@ describe('guest page', () => {
       buildFleet(),
       read({ guest: buildGuest(101, { name: 'old name', node: 'pve9' }) }),
     );
-    assert.equal(model.header.title, vmLabel(101, 'guest-101'));
+    assert.equal(model.header.title, 'guest-101 (VM 101)');
     assert.deepEqual(model.breadcrumb, breadcrumb);
   });
 

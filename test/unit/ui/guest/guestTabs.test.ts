@@ -27,29 +27,28 @@ async function tilesOf(setup: GuestPageSetup = {}) {
 }
 
 describe('the header of the guest page', () => {
-  it('has four actions, of which the third depends on the state', async () => {
-    for (const [guest, third] of [
-      [{ status: 'running' }, messages.power()],
+  it('has the power actions that fit the state', async () => {
+    for (const [guest, ...power] of [
+      [{ status: 'running' }, labelOf('shutdown'), labelOf('reboot')],
       [{ status: 'stopped' }, labelOf('start')],
       [{ status: 'stopped', template: true }, labelOf('clone')],
     ] as const) {
-      const { buttons, menus = [] } = await open({ guest });
+      const { buttons } = await open({ guest });
       assert.deepEqual(
-        [...buttons, ...menus].map(({ label }) => label),
-        [messages.openConsole(), labelOf('migrate'), third, messages.more()],
+        buttons.map(({ label }) => label),
+        [messages.openConsole(), ...power, labelOf('migrate')],
       );
       assert.equal(buttons.filter(({ isPrimary }) => isPrimary).length, 1);
     }
   });
 
-  it('makes Resume the primary action of a paused guest, and keeps the Power menu', async () => {
+  it('makes Resume the primary action of a paused guest', async () => {
     for (const status of ['paused', 'io-error'] as const) {
-      const { buttons, menus = [] } = await open({ guest: { status } });
+      const { buttons } = await open({ guest: { status } });
       assert.deepEqual(
         buttons.filter(({ isPrimary }) => isPrimary).map(({ label }) => label),
         [labelOf('resume')],
       );
-      assert.equal(menus[0]?.label, messages.power());
     }
   });
 

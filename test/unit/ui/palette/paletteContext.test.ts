@@ -94,6 +94,11 @@ describe('the Command Palette', () => {
     assert.doesNotMatch(commands.join(), /\.ha\.|HaStatus|migrate|drain|rolling|maintenance/i);
   });
 
+  it('lists the commands for space, backup jobs, disk sizes and notes', () => {
+    for (const id of ['storage.freeSpace', 'guest.addToBackupJob', 'guest.resizeDisk', 'guest.editNotes'])
+      assert.ok(palette({}).includes(`proxbox.${id}`), id);
+  });
+
   it('lists Apply only for an intent document or its plan', () => {
     const contexts = [
       {},

@@ -50,7 +50,7 @@ describe('searching by address', () => {
     read = 1_200;
     await fixture.clock.advance(1_500);
     assert.deepEqual(find('10.0.0.5 cluster:prod'), [
-      `VM 101 (db) | 10.0.0.5 · prod · pve1 · ${guestStateMessages.running()}`,
+      `db (VM 101) | 10.0.0.5 · prod · pve1 · ${guestStateMessages.running()}`,
     ]);
     assert.deepEqual([search.hint, refreshes, requests.length], [null, 2, 2]);
     await fixture.clock.advance(10_000);

@@ -144,7 +144,7 @@ describe('search', () => {
     const [hit] = searchFleet(model, 'state:error is:ha', builtAtMs).hits;
     assert.deepEqual(
       [hit?.label, hit?.description, hit?.icon],
-      ['VM 101 (web)', `prod · pve2 · ${haResourceStateMessages.error()}`, 'error'],
+      ['web (VM 101)', `prod · pve2 · ${haResourceStateMessages.error()}`, 'error'],
     );
     assert.match(hit?.detail ?? '', messagePattern(haResourceStateMessages.errorExplanation));
     assert.deepEqual(hit?.target, { kind: 'guest', guestId: 'guest:demo.prod/101' });

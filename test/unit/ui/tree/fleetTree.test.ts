@@ -195,16 +195,16 @@ describe('clusters tree', () => {
       `prod | ${healthy}`,
       `${treeMessages.nodes()} | 3`,
       `pve1 | ${facts(guestCount(2), treeMessages.master())}`,
-      `VM 101 (guest-101) | ${facts(running, treeMessages.haManaged())}`,
-      `VM 103 (guest-103) | ${running}`,
+      `guest-101 (VM 101) | ${facts(running, treeMessages.haManaged())}`,
+      `guest-103 (VM 103) | ${running}`,
       `pve2 | ${guestCount(1)}`,
-      `VM 102 (guest-102) | ${facts(running, treeMessages.haManaged())}`,
+      `guest-102 (VM 102) | ${facts(running, treeMessages.haManaged())}`,
       `pve3 | ${nodeStateMessages.online()}`,
       `${treeMessages.haRules()} | 1`,
       `db-apart | ${facts(placementStateMessages.keepSeparate(), treeMessages.resourceCount({ count: 2 }))}`,
       `${treeMessages.haResources()} | 2`,
-      `VM 101 (guest-101) | ${'pve1'}`,
-      `VM 102 (guest-102) | ${'pve2'}`,
+      `guest-101 (VM 101) | ${'pve1'}`,
+      `guest-102 (VM 102) | ${'pve2'}`,
     ]);
     for (const { id, tone, icon, badgeLetter } of rows) {
       assert.deepEqual([tone, badgeLetter], [/^(cat|rule):/.test(id) ? 'neutral' : 'ok', null], id);
@@ -681,7 +681,7 @@ describe('clusters tree', () => {
     assert.equal(
       fixture.tree.row('ha:demo.prod/vm:105')?.accessibleLabel,
       [
-        'VM 105 (db-01)',
+        'db-01 (VM 105)',
         treeMessages.haResource(),
         haResourceStateMessages.error(),
         'pve2',

@@ -55,10 +55,10 @@ describe('a guest with HA in the tree', () => {
     assert.deepEqual(outline(tree), [
       `${treeMessages.guests()} | 3`,
       `  pve1 | ${commonMessages.guestCount({ count: 2 })}`,
-      `    VM 101 (guest-101) | ${runningWithHa} · pve1`,
-      `    VM 103 (guest-103) | ${running} · pve1`,
+      `    guest-101 (VM 101) | ${runningWithHa} · pve1`,
+      `    guest-103 (VM 103) | ${running} · pve1`,
       `  pve2 | ${commonMessages.guestCount({ count: 1 })}`,
-      `    VM 102 (guest-102) | ${runningWithHa} · pve2`,
+      `    guest-102 (VM 102) | ${runningWithHa} · pve2`,
     ]);
     assert.equal(tree.row(withHa)?.contextValue, menu);
   });
@@ -143,7 +143,7 @@ describe('a guest with HA in the tree', () => {
     tree.filter = { ...emptyFilter, problemsOnly: true };
     assert.deepEqual(outline(tree), [
       `${treeMessages.haResources()} | 1 · 1 ${labelAfterCount({ shortLabel: ioError })}`,
-      `  VM 101 (guest-101) | ${ioError} · ${ignored} · pve1`,
+      `  guest-101 (VM 101) | ${ioError} · ${ignored} · pve1`,
     ]);
     assert.deepEqual(tree.children('node:demo.prod/pve1'), ['guest:demo.prod/101']);
   });
@@ -190,7 +190,7 @@ describe('a guest with HA in the tree', () => {
         const records = [...guests, ...ha].filter((id) => id.endsWith(String(vmid))).length;
         // Under its node, a guest has a row of its own besides that of its HA resource.
         const expected = grouping === 'automatic' ? records : Math.min(records, 1);
-        const count = lines.filter((line) => line.includes(`(guest-${vmid}) |`)).length;
+        const count = lines.filter((line) => line.includes(`(VM ${vmid}) |`)).length;
         assert.ok(count === expected || (step >= 100 && count === 0), lines.join('\n'));
         fresh.dispose();
       }

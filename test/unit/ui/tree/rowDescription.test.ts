@@ -115,7 +115,7 @@ describe('the description of a tree row', () => {
     assert.deepEqual(row('ci-runner-1'), { description: 'Down' });
     assert.deepEqual(row('customer-portal-staging-02'), {
       description: 'Down',
-      shortLabel: 'VM 101 (custom…-02)',
+      shortLabel: 'custom…-02 (VM 101)',
     });
   });
 });

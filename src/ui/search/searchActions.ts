@@ -1,0 +1,61 @@
+import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { pickerRejection } from '../operations/availability.ts';
+import type { OperationRejection } from '../operations/operationChecks.ts';
+import { parseActionQuery, type SearchAction } from './actionQuery.ts';
+import type { SearchHit, SearchSteps } from './search.ts';
+import { searchMessages } from './searchMessages.ts';
+
+type Search = (query: string, rejectionFor?: (id: string) => OperationRejection | null) => SearchSteps;
+
+/**
+ * Searches for a text, and adds the action that it starts with for each record that the rest matches. Records that are
+ * named like the action stay first, so that "backup server" opens `backup-server` and does not back it up.
+ */
+export function* searchWithActions(model: FleetModel, text: string, search: Search): SearchSteps {
+  const plain = yield* search(text);
+  const query = parseActionQuery(text);
+  if (query === null || (query.target === '' && plain.total > 0)) return plain;
+  // Without a name, Enter would act on whichever record is listed first.
+  if (query.target === '') return { ...plain, hint: searchMessages.addName() };
+  const target = query.target.toLowerCase();
+  const exact: SearchHit[] = [];
+  const others: SearchHit[] = [];
+  let hint: string | null = null;
+  for (const action of query.actions) {
+    const { subject, operation } = action;
+    const result = yield* search(`is:${subject} ${query.target}`, (id) =>
+      operation === undefined ? null : pickerRejection(model, id, operation),
+    );
+    if (result.total > 0) hint ??= result.hint;
+    // The named record leads even if it is disabled. Otherwise, "start web-1" could start `web-10`.
+    for (const hit of result.hits)
+      (namesOf(model, hit.id).includes(target) ? exact : others).push(toActionHit(hit, action));
+  }
+  const [verb = ''] = text.trim().toLowerCase().split(' ');
+  const isNamesake = ({ label }: SearchHit): boolean =>
+    exact.length === 0 && label.toLowerCase().includes(verb);
+  const hits = [
+    ...plain.hits.filter(isNamesake),
+    ...exact,
+    ...others,
+    ...plain.hits.filter((hit) => !isNamesake(hit)),
+  ];
+  return hits.length === plain.hits.length ? plain : { hits, total: hits.length, hint };
+}
+
+function namesOf(model: FleetModel, id: string): string[] {
+  const guest = model.guest(id);
+  return [(guest ?? model.node(id) ?? model.storage(id))?.name, guest?.vmid].map((name) =>
+    String(name ?? '').toLowerCase(),
+  );
+}
+
+function toActionHit(hit: SearchHit, { title, command, page }: SearchAction): SearchHit {
+  return {
+    ...hit,
+    id: `${command} ${hit.id}`,
+    label: searchMessages.action({ action: title, subject: hit.label }),
+    target: { kind: 'command', command, argument: hit.id },
+    ...(page && { page }),
+  };
+}
