@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert';
 import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { vmLabel } from '../support/expectedTexts.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { access, closePages, setConnections } from './support/access.ts';
 import { activeForm } from './support/activeForm.ts';
@@ -10,7 +9,7 @@ import { connectSimulator, type SimulatorConnection, showSimulator } from './sup
 
 describe('Restore Backup in a real extension host', () => {
   const command = 'proxbox.guest.restoreBackup';
-  const original = vmLabel(150, 'scratch');
+  const original = 'scratch (VM 150)';
   const submit = (values?: Record<string, string>) => async () => (await activeForm(parts)).submit(values);
   let parts: TestApi;
   let simulated: SimulatorConnection;

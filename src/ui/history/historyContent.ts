@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import { plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { PageBlock } from '../../contract/page.ts';
 import type { ActionMenu, Banner } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -46,7 +46,7 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
       ? historyPageMessages.subtitle({ scope, range })
       : historyPageMessages.subtitleForGuest({
           scope,
-          guest: guestLabel(
+          guest: guestTitle(
             model.guest(model.guestId(isSingleCluster ? filter.cluster : '', filter.guest)) ?? {
               vmid: filter.guest,
             },

@@ -4,7 +4,7 @@ import { guestTitle } from '../../contract/guestName.ts';
 import type { HistoryKind } from '../../contract/model/history.ts';
 import type { ChoicesBlock } from '../../contract/page.ts';
 import type { ActionMenu } from '../../contract/pageElements.ts';
-import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
+import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { singleNodeOf, usesHa } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
@@ -45,7 +45,11 @@ export function filterControls(input: HistoryInput, entries: readonly ClusterEnt
   const { fromMs, toMs } = timeRangeOf(filter, nowMs);
   const ranges = historyRanges.map((value) => ({ value, label: rangeLabels[value] }));
   return [
-    clusterDropdown(model, filter.cluster),
+    // Even the only cluster omits the server's own entries, so the way back to all must stay.
+    {
+      ...clusterDropdown(model, filter.cluster),
+      ...(filter.cluster !== allClusters && { isRedundant: false }),
+    },
     objectDropdown(input, entries),
     personDropdown(input),
     dropdown('result', historyPageMessages.resultColumn(), filter.isFailedOnly ? 'failed' : '', [
