@@ -20,8 +20,8 @@ const countLitPixelsScript = `(() => {
 export function testConsoles(getWorkbench: () => Workbench): void {
   const openConsole = async (guest: string): Promise<void> => {
     const workbench = getWorkbench();
-    await workbench.runCommand('Proxbox: Open Console');
-    await workbench.choose(new RegExp(guest), `cluster:lab ${guest}`);
+    await workbench.runCommand('Proxbox: Search Everything…');
+    await workbench.choose(new RegExp(`Console.*${guest}`), `console cluster:lab ${guest}`);
   };
   const waitForText = (expected: RegExp): Promise<void> => waitForTerminalText(getWorkbench(), expected);
   const waitForLitPixels = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {

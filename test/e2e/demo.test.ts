@@ -165,7 +165,8 @@ describe('the demo in a workbench', function () {
 
   it('lists only the commands that apply to simulated clusters', async () => {
     const opening = await workbench.listCommands('Open');
-    assert.ok(opening.includes('Open Node') && !opening.includes('Open in Proxmox'), opening.join(', '));
+    assert.ok(opening.includes('Open Node'), opening.join(', '));
+    assert.ok(!(await workbench.listCommands('Manage')).includes('Manage in Proxmox…'));
     const connections = await workbench.listCommands('Connection');
     assert.ok(
       connections.includes('Add Connection…') && !connections.includes('Edit Connection…'),

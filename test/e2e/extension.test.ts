@@ -124,11 +124,16 @@ describe('the extension in a workbench', function () {
       waitMs,
     );
     assert.deepEqual(labels, [
-      'Open Guest',
       'Open Console',
+      'Shut Down Guest…',
+      'Reboot Guest…',
+      'Stop Guest…',
+      'Take Snapshot…',
+      'Back Up Guest…',
+      'Open Guest',
       'Enable Write Access…',
-      'Power',
       'Migrate Guest…',
+      'Clone Guest…',
       'Snapshots',
       'High Availability',
       'Manage',

@@ -3,10 +3,10 @@ import type { PageInput } from '../../contract/page.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
 import { HaTab } from '../haStatus/haTab.ts';
+import { RecentTasks } from '../history/recentTasks.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
-import { RecentTasks } from '../tasks/recentTasks.ts';
 import { backupsTab } from './backupsTab.ts';
 import { clusterHeader, headerCommands, missingClusterHeader } from './clusterHeader.ts';
 import {

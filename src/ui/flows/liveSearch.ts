@@ -7,10 +7,10 @@ import { GuestDetails } from '../guestTable/guestDetails.ts';
 import type { PickItem, SearchOptions } from '../host/prompts.ts';
 import { AddressSearch } from '../search/addressSearch.ts';
 import { type SearchHit, type SearchResult, searchIncrementally } from '../search/search.ts';
-import { searchWithActions } from '../search/searchActions.ts';
 import { searchMessages } from '../search/searchMessages.ts';
 import { acceptedHit, activeIdAfterRefresh, sameHits } from '../search/searchRefresh.ts';
 import { SearchRunner } from '../search/searchRunner.ts';
+import { searchWithActions } from './searchActions.ts';
 
 /** Minimum time between refreshes of the results. */
 const refreshIntervalMs = 1_000;

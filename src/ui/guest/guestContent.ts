@@ -1,8 +1,8 @@
 import type { ChoicesBlock, Span } from '../../contract/page.ts';
 import { tagsLink } from '../drafts/editActions.ts';
+import { taskListMessages } from '../history/taskListMessages.ts';
 import { dropdown, tabInput, tabs } from '../pages/blocks.ts';
 import type { ContentBlock, PageContent } from '../pages/pageController.ts';
-import { taskListMessages } from '../tasks/taskListMessages.ts';
 import { type GuestActions, headerActions } from './guestActions.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';

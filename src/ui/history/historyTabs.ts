@@ -7,9 +7,9 @@ import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { tabInput, text } from '../pages/blocks.ts';
 import { clusterDropdown } from '../pages/clusterDropdown.ts';
 import type { ContentBlock, PageServices } from '../pages/pageController.ts';
-import { RecentTasks } from '../tasks/recentTasks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { historyPageMessages as messages } from './historyPageMessages.ts';
+import { RecentTasks } from './recentTasks.ts';
 
 /** The tabs of the History page other than its first. Each exists only while it is selected. */
 

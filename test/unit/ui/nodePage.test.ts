@@ -5,13 +5,13 @@ import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
 import { nodeJournalMessages } from '../../../src/domain/text/nodeJournalMessages.ts';
 import { alarmViewMessages } from '../../../src/ui/alarms/alarmViewMessages.ts';
+import { taskListMessages } from '../../../src/ui/history/taskListMessages.ts';
 import { logInputs } from '../../../src/ui/node/nodeLog.ts';
 import { nodeFailureMessages, nodePageMessages } from '../../../src/ui/node/nodePageMessages.ts';
 import { nodeDiskMessages, nodeServiceMessages } from '../../../src/ui/node/nodeTabMessages.ts';
 import { nodeTabs } from '../../../src/ui/node/nodeTabs.ts';
 import { dataNoticeMessages } from '../../../src/ui/pages/dataNoticeMessages.ts';
 import type { ContentBlock, PageContent } from '../../../src/ui/pages/pageController.ts';
-import { taskListMessages } from '../../../src/ui/tasks/taskListMessages.ts';
 import { commonMessages } from '../../../src/ui/text/commonMessages.ts';
 import { updateMessages } from '../../../src/ui/updates/updateMessages.ts';
 import {

@@ -3,8 +3,8 @@ import {
   declarationOf,
   guestOperationNames,
 } from '../../../../src/contract/operate/guest/guestOperations.ts';
+import { parseActionQuery } from '../../../../src/ui/flows/actionQuery.ts';
 import { LiveSearch, type SearchItem } from '../../../../src/ui/flows/liveSearch.ts';
-import { parseActionQuery } from '../../../../src/ui/search/actionQuery.ts';
 import { buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 

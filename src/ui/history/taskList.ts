@@ -7,12 +7,12 @@ import { nameText } from '../../domain/text/labels.ts';
 import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
 import { taskName } from '../../domain/text/taskNames.ts';
 import { taskState } from '../changes/guestTasks.ts';
-import { formatTimestamp } from '../history/timeText.ts';
 import { linkTo, problemRowTone } from '../pages/blocks.ts';
 import { guestNameLine } from '../table/guestNameCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { withHealthyTone } from '../text/healthyState.ts';
 import { taskListMessages as messages } from './taskListMessages.ts';
+import { formatTimestamp } from './timeText.ts';
 
 type ListedTask = GuestTask & { readonly vmid?: number | null };
 

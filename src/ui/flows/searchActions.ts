@@ -1,9 +1,9 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { pickerRejection } from '../operations/availability.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
+import type { SearchHit, SearchSteps } from '../search/search.ts';
+import { searchMessages } from '../search/searchMessages.ts';
 import { parseActionQuery, type SearchAction } from './actionQuery.ts';
-import type { SearchHit, SearchSteps } from './search.ts';
-import { searchMessages } from './searchMessages.ts';
 
 type Search = (query: string, rejectionFor?: (id: string) => OperationRejection | null) => SearchSteps;
 

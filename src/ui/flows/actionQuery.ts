@@ -6,7 +6,7 @@ import { editMessages } from '../drafts/editMessages.ts';
 import type { OperationCommand } from '../operations/availability.ts';
 import { isHaOperation } from '../operations/operationChecks.ts';
 import type { ProxmoxPage } from '../proxmoxUrl.ts';
-import { searchMessages as messages } from './searchMessages.ts';
+import { searchMessages as messages } from '../search/searchMessages.ts';
 
 /** Recognizes an action at the start of a search, as in "reboot web-1". */
 
