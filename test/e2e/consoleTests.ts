@@ -20,8 +20,8 @@ const countLitPixelsScript = `(() => {
 export function testConsoles(getWorkbench: () => Workbench): void {
   const openConsole = async (guest: string): Promise<void> => {
     const workbench = getWorkbench();
-    await workbench.runCommand('Proxbox: Open Console');
-    await workbench.choose(new RegExp(guest), `cluster:lab ${guest}`);
+    await workbench.runCommand('Proxbox: Search Everything…');
+    await workbench.choose(new RegExp(`Console.*${guest}`), `console cluster:lab ${guest}`);
   };
   const waitForText = (expected: RegExp): Promise<void> => waitForTerminalText(getWorkbench(), expected);
   const waitForLitPixels = async (frame: Frame, isExpected: (count: number) => boolean): Promise<number> => {
@@ -54,7 +54,7 @@ export function testConsoles(getWorkbench: () => Workbench): void {
   it("shows a VM's screen and sends it keystrokes", async () => {
     const workbench = getWorkbench();
     await openConsole('web-1');
-    const frame = await workbench.webviewFrame('VM 101 (web-1) · lab');
+    const frame = await workbench.webviewFrame('web-1 (VM 101) · lab');
     const first = await waitForLitPixels(frame, (count) => count > 500);
     await frame.locator('canvas').click();
     await workbench.page.keyboard.type('operator');
