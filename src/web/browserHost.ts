@@ -56,7 +56,8 @@ export function createBrowserHost(
     ...prompts,
     ...toasts,
     search: (options) => showSearch(connection.model, options),
-    openPage: (type, pageKey) => router.open({ type, pageKey }),
+    openPage: (type, pageKey, options) =>
+      router.open({ type, pageKey }, options?.replacedPlanKey === undefined ? 'pushState' : 'replaceState'),
     activePageKey: (type) => (router.address?.type === type ? router.address.pageKey : undefined),
     isPageVisible: (type, pageKey) => !document.hidden && host.activePageKey(type) === pageKey,
     showConsole(opener, session, options) {
@@ -106,6 +107,8 @@ export function createBrowserHost(
     settings: {
       protection: (clusterId) => chosenProtectionSchema.parse(loadPreference(`protection.${clusterId}`)),
       setProtection: async (clusterId, level) => savePreference(`protection.${clusterId}`, level),
+      sshDestination: (id) => loadPreference(`ssh.${id}`),
+      setSshDestination: async (id, value) => savePreference(`ssh.${id}`, value),
       // The only documents are the drafts that the user's own commands create.
       isTrusted: () => true,
     },

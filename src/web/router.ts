@@ -51,8 +51,11 @@ export class Router {
     void this.#context.host.notify('warning', webMessages.pageNotFound());
   }
 
-  /** Opens a page as a new entry of the history, unless it is already shown. */
-  async open(address: PageAddress): Promise<Pick<PageController, 'handle'>> {
+  /** Opens a page, by default as a new entry of the history, unless it is already shown. */
+  async open(
+    address: PageAddress,
+    method: 'pushState' | 'replaceState' = 'pushState',
+  ): Promise<Pick<PageController, 'handle'>> {
     const createPage = await this.#prepare(address.type);
     if (createPage === null) return { handle: () => undefined };
     const current = this.#current;
@@ -60,7 +63,7 @@ export class Router {
       current.page.navigateTo?.(address.pageKey);
       return current.page;
     }
-    const page = this.#show(createPage, address, 'pushState');
+    const page = this.#show(createPage, address, method);
     if (page === null) throw new UserFacingError(webMessages.pageNotFound());
     window.scrollTo(0, 0);
     this.#root.focus({ preventScroll: true });

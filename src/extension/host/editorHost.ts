@@ -30,6 +30,7 @@ import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { PageLoader, PageManager } from '../webviews/pageManager.ts';
 import { PagePanel, restoredLocation } from '../webviews/pagePanel.ts';
 import { editorPrompts } from './editorPrompts.ts';
+import { editorSsh } from './editorSsh.ts';
 import { NotesEditor } from './notesEditor.ts';
 import { showSearchPick } from './searchPick.ts';
 import { TextDocuments } from './textDocuments.ts';
@@ -109,7 +110,11 @@ function createHost(
   const host: Host = {
     ...editorPrompts,
     search: (options) => showSearchPick(services.model, options),
-    openPage: (type, pageKey, options) => pages.open(type, pageKey, options),
+    async openPage(type, pageKey, options) {
+      const page = await pages.open(type, pageKey, options);
+      if (options?.replacedPlanKey !== undefined) pages.close('proxbox.plan', options.replacedPlanKey);
+      return page;
+    },
     form: (request) => openForm(host, request, systemClock.now()),
     drafts: {
       load: () => services.windowState.get(draftsKey),
@@ -137,7 +142,14 @@ function createHost(
     copy: async (text) => vscode.env.clipboard.writeText(text),
     openExternal: async (url) => void (await vscode.env.openExternal(vscode.Uri.parse(url, true))),
     runCommand: async (...args) => void (await vscode.commands.executeCommand(...args)),
-    settings: { protection: getProtection, setProtection, isTrusted: () => vscode.workspace.isTrusted },
+    settings: {
+      protection: getProtection,
+      setProtection,
+      isTrusted: () => vscode.workspace.isTrusted,
+      sshDestination: (id) => services.userState.get(`ssh.${id}`),
+      setSshDestination: async (id, value) => services.userState.update(`ssh.${id}`, value),
+    },
+    ssh: editorSsh,
     terminal(name, line, preserveFocus) {
       const terminal = vscode.window.createTerminal({ name, cwd: localHomeUri() });
       terminal.show(preserveFocus);

@@ -87,6 +87,10 @@ export class PageManager implements Disposable {
     return [...this.#panels].find((open) => open.type === type && open.panel.active)?.page.pageKey;
   }
 
+  close(type: PageType, pageKey: string): void {
+    [...this.#panels].find((open) => open.type === type && open.page.pageKey === pageKey)?.panel.dispose();
+  }
+
   isVisible(type: PageType, pageKey: string): boolean {
     return this.#find(type, pageKey)?.panel.visible === true;
   }

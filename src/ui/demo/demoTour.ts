@@ -11,11 +11,14 @@ const steps = [
   ['request', 'inbox'],
 ] as const;
 
-/** Returns the cluster of the tour, if the demo is loaded. The browser console sees the demo as an aggregator. */
+/** Returns whether a connection leads to the demo, which the browser console sees as an aggregator. */
+export function isDemoConnection(model: FleetModel, { id, kind }: ClusterEntry['connection']): boolean {
+  return kind === 'demo' || model.permissions(id)?.me?.is_demo === true;
+}
+
+/** Returns the cluster of the tour, if the demo is loaded. */
 export function findTourCluster(model: FleetModel): ClusterEntry | undefined {
-  const demo = model.connections.find(
-    ({ id, kind }) => kind === 'demo' || model.permissions(id)?.me?.is_demo === true,
-  );
+  const demo = model.connections.find((connection) => isDemoConnection(model, connection));
   return demo && model.clustersOf(demo.id).find(({ record }) => record.key === tourCluster);
 }
 

@@ -9,6 +9,7 @@ import type { DraftStorage } from '../forms/formDrafts.ts';
 import type { FormRequest } from '../forms/formRequest.ts';
 import type { PageController } from '../pages/pageController.ts';
 import type { SearchHit } from '../search/search.ts';
+import type { SshDestination } from '../ssh/sshDestination.ts';
 import type { PageType } from './pageTypes.ts';
 import type { Buttons, InputOptions, PickItem, PickOptions, SearchOptions } from './prompts.ts';
 import type { TextSource } from './textSource.ts';
@@ -79,6 +80,8 @@ export interface Host {
 
   /** Opens a terminal on the user's machine, and types a line without sending it. */
   terminal?(name: string, line: string, preserveFocus: boolean): void;
+  /** Present if the host can run the user's SSH client. */
+  readonly ssh?: SshClient;
   /** Present if the host can edit intent documents. */
   readonly intentDocuments?: IntentDocuments;
   /** Present if the host can store the passwords that documents name. */
@@ -90,6 +93,8 @@ export interface Host {
 export interface OpenPageOptions {
   /** Opens the page next to the active one, which keeps the focus. */
   readonly shouldOpenBeside?: boolean;
+  /** The key of a visible form or run, which is closed and leaves no entry in the history. */
+  readonly replacedPlanKey?: string;
 }
 
 /** A Markdown text that the user can edit and apply any number of times. */
@@ -122,8 +127,20 @@ export interface HostSettings {
   /** Returns `null` if the user has chosen no level. */
   protection(clusterId: string): ProtectionLevel | null;
   setProtection(clusterId: string, level: ProtectionLevel | null): Promise<void>;
+  /** Returns what was saved for a guest or node, which the caller must validate. */
+  sshDestination(recordId: string): unknown;
+  setSshDestination(recordId: string, value: object): Promise<void>;
   /** Returns whether the user trusts the source of intent documents. Otherwise no plan can be applied. */
   isTrusted(): boolean;
+}
+
+/** The SSH client on the user's machine, with the user's own configuration. */
+export interface SshClient {
+  /** Resolves once the terminal is open. `onDidFail` is called if `ssh` cannot connect or loses the connection. */
+  openTerminal(name: string, destination: SshDestination, onDidFail: () => void): Promise<void>;
+  openWindow(destination: SshDestination): Promise<void>;
+  /** Logs in without prompts, and resolves to the client's messages. */
+  test(destination: SshDestination): Promise<string>;
 }
 
 export interface IntentDocuments {

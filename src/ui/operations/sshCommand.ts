@@ -1,4 +1,4 @@
-import * as z from 'zod';
+import { isIpAddress, type SshDestination, sshArguments } from '../ssh/sshDestination.ts';
 
 /** Builds SSH command lines for node actions that the Proxmox API does not support. */
 
@@ -6,6 +6,8 @@ import * as z from 'zod';
 export interface SshTarget {
   readonly name: string;
   readonly ip: string | null;
+  /** The destination that the user has chosen for the node. Its user is ignored, because the commands need root. */
+  readonly chosen?: SshDestination | undefined;
 }
 
 const hostName = /^(?=.{1,253}$)[a-z\d](?:[a-z\d-]*[a-z\d])?(?:\.[a-z\d](?:[a-z\d-]*[a-z\d])?)*$/i;
@@ -36,7 +38,7 @@ export function isPlainCommand(command: string): boolean {
   return command.length <= 400 && command.split(' ').every((word) => /^(?:[\w.:=/@-]+|&&)$/.test(word));
 }
 
-function destination({ name, ip }: SshTarget): string {
-  const isAddress = ip !== null && (z.regexes.ipv4.test(ip) || z.regexes.ipv6.test(ip));
-  return `root@${isAddress ? ip : name}`;
+function destination({ name, ip, chosen }: SshTarget): string {
+  const host = ip !== null && isIpAddress(ip) ? ip : name;
+  return sshArguments({ host, ...chosen, user: 'root' }).join(' ');
 }

@@ -44,6 +44,7 @@ export function createScriptedHost(
     /** The stored drafts, as JSON. */
     drafts: '{}',
   };
+  const destinations = new Map<string, object>();
   const levels = new Map<string, ProtectionLevel | null>();
   const answer = async (
     kind: Prompt['kind'],
@@ -136,6 +137,8 @@ export function createScriptedHost(
     settings: {
       protection: (id) => levels.get(id) ?? null,
       setProtection: async (id, level) => void levels.set(id, level),
+      sshDestination: (id) => destinations.get(id),
+      setSshDestination: async (id, value) => void destinations.set(id, value),
       isTrusted: () => true,
     },
     intentDocuments: { pick: async (key) => String(key), create: unsupported },

@@ -2,6 +2,7 @@ import { plainText } from '../../../base/text.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { sshCommand } from '../../operations/sshCommand.ts';
 import type { FlowContext } from '../flowContext.ts';
+import { nodeTarget } from '../ssh/savedDestination.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Opens a terminal with a prepared `ssh` command, for actions that the Proxmox API does not offer. */
@@ -20,8 +21,8 @@ export function openSshTerminal(
   { clusterId, node, terminalName, args }: NodeCommand,
 ): void {
   const { model } = context;
-  const nodeRecord = clusterId === undefined ? undefined : model.node(model.nodeId(clusterId, node));
-  const command = sshCommand({ name: node, ip: nodeRecord?.ip ?? null }, args);
+  const nodeId = clusterId === undefined ? '' : model.nodeId(clusterId, node);
+  const command = sshCommand(nodeTarget(context, nodeId, node), args);
   if (command === null)
     throw new UserFacingError(operationCommandMessages.invalidTerminalTarget({ node: plainText(node, 80) }));
   typeInTerminal(context, terminalName, command);

@@ -5,6 +5,7 @@ import type { ShellRequest } from '../../rolling/rollingUpdateHost.ts';
 import { openConsole } from '../consoles/openConsole.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { typeInTerminal } from '../operations/sshTerminal.ts';
+import { nodeTarget } from '../ssh/savedDestination.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
 
 /**
@@ -23,7 +24,7 @@ export async function openNodeShell(
   const nodeId = model.nodeId(clusterId, node);
   if (via === 'console' && isPlainCommand(command))
     return openConsole(context, nodeId, 'terminal', { preparedCommand: command, preserveFocus });
-  const line = interactiveSshCommand({ name: node, ip: model.node(nodeId)?.ip ?? null }, command);
+  const line = interactiveSshCommand(nodeTarget(context, nodeId, node), command);
   if (line === null) throw new UserFacingError(messages.unsafeCommand({ node: nameText(node) }));
   typeInTerminal(context, messages.terminalName({ node }), line, preserveFocus);
 }

@@ -1,0 +1,98 @@
+import { execFile } from 'node:child_process';
+import { homedir } from 'node:os';
+import * as vscode from 'vscode';
+import type { SshClient } from '../../ui/host/host.ts';
+import { UserFacingError } from '../../ui/host/userFacingError.ts';
+import { type SshDestination, sshArguments } from '../../ui/ssh/sshDestination.ts';
+import { sshMessages as messages } from '../../ui/ssh/sshMessages.ts';
+import { localHomeUri } from '../localHomeUri.ts';
+import { editorPrompts } from './editorPrompts.ts';
+import { remoteAuthority } from './remoteAuthority.ts';
+
+/** Any other exit code is that of the remote shell. */
+const sshErrorCode = 255;
+const timeoutMs = 20_000;
+
+/** Runs the user's own OpenSSH client, never through a shell. */
+export const editorSsh: SshClient = {
+  async openTerminal(name, destination, onDidFail) {
+    // The editor's own error for a missing program points to its shell settings.
+    await runSsh(['-V']);
+    const terminal = vscode.window.createTerminal({
+      name,
+      shellPath: sshProgram(),
+      shellArgs: configuredArguments(destination),
+      cwd: localHomeUri(),
+      iconPath: new vscode.ThemeIcon('remote'),
+      // A restarted editor must not log in by itself.
+      isTransient: true,
+    });
+    const listener = vscode.window.onDidCloseTerminal((closed) => {
+      if (closed !== terminal) return;
+      listener.dispose();
+      const status = closed.exitStatus;
+      if (status?.code === sshErrorCode && status.reason === vscode.TerminalExitReason.Process) onDidFail();
+    });
+    terminal.show();
+  },
+  test: (destination) =>
+    runSsh([
+      '-n',
+      '-o',
+      'BatchMode=yes',
+      '-o',
+      'ConnectTimeout=10',
+      ...configuredArguments(destination),
+      'exit',
+    ]),
+  async openWindow(destination) {
+    if (vscode.env.uiKind === vscode.UIKind.Web) throw new UserFacingError(messages.remoteNeedsDesktop());
+    // Forks of the editor have their own extensions. An extension that runs remotely cannot see the local ones.
+    const isInstalled =
+      vscode.env.remoteName === 'ssh-remote' ||
+      vscode.extensions.all.some(({ id }) => /remote-(?:open)?ssh$/i.test(id));
+    if (isInstalled)
+      await vscode.commands.executeCommand('vscode.newWindow', {
+        remoteAuthority: remoteAuthority(destination),
+      });
+    else if (
+      await editorPrompts.notify('warning', messages.remoteMissing(), { find: messages.findExtension() })
+    )
+      await vscode.commands.executeCommand('workbench.extensions.search', 'remote-ssh');
+  },
+};
+
+/** Reads a path from the settings of Remote-SSH. A workspace's value is ignored, because it could run any program. */
+function userPath(key: 'path' | 'configFile'): string | undefined {
+  const value = vscode.workspace.getConfiguration('remote.SSH').inspect(key)?.globalValue;
+  return typeof value === 'string' && value !== ''
+    ? value.replace(/^~(?=[\\/])/, () => homedir())
+    : undefined;
+}
+
+function sshProgram(): string {
+  return userPath('path') ?? (process.platform === 'win32' ? 'ssh.exe' : 'ssh');
+}
+
+function configuredArguments(destination: SshDestination): string[] {
+  const file = userPath('configFile');
+  return [...(file === undefined ? [] : ['-F', file]), ...sshArguments(destination)];
+}
+
+/** Resolves to a description of the result. Rejects if the program cannot be started. */
+function runSsh(args: readonly string[]): Promise<string> {
+  const program = sshProgram();
+  return new Promise((resolve, reject) => {
+    execFile(
+      program,
+      args,
+      { cwd: homedir(), timeout: timeoutMs, windowsHide: true },
+      (error, _stdout, stderr) => {
+        if (error === null) resolve(`${stderr}${messages.testPassed()}`);
+        else if (error.code === 'ENOENT' || error.code === 'EACCES')
+          reject(new UserFacingError(messages.clientMissing({ program })));
+        else resolve(error.killed ? `${stderr}${messages.testTimedOut()}` : stderr || error.message);
+      },
+    );
+  });
+}
