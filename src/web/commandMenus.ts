@@ -18,8 +18,13 @@ declare const manifestCommands: Readonly<Record<string, { readonly title: string
 type CommandTable = Readonly<Record<SharedCommandId, Flow>>;
 type CommandItem = PickItem & { readonly command?: SharedCommandId };
 
-/** These commands open an intent document for editing. */
-const documentCommands = ['proxbox.intent.newDocument', 'proxbox.guest.change'];
+/** These commands open an intent document for editing, or run a program. */
+const editorCommands = [
+  'proxbox.intent.newDocument',
+  'proxbox.guest.change',
+  'proxbox.row.openSsh',
+  'proxbox.row.openRemoteWindow',
+];
 const menuFlags: readonly MenuFlag[] = ['proxbox.supportsChanges', 'proxbox.hasNetBox', 'isWorkspaceTrusted'];
 
 const rowSchema = z.object({
@@ -90,7 +95,7 @@ function isSharedCommand(table: CommandTable, command: string): command is Share
 
 function commandItem(table: CommandTable, command: string): CommandItem | [] {
   const label = manifestCommands[command]?.title;
-  return label === undefined || !isSharedCommand(table, command) || documentCommands.includes(command)
+  return label === undefined || !isSharedCommand(table, command) || editorCommands.includes(command)
     ? []
     : { label, command };
 }

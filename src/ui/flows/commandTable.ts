@@ -41,6 +41,7 @@ import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpda
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
+import { changeSshDestination, copySshCommand, openRemoteWindow, openSshSession } from './ssh/sshCommands.ts';
 import { showBackups, whatIfLost } from './view/backupCommands.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
@@ -111,6 +112,10 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.cluster.setProtection': chooseProtection,
 
   'proxbox.row.openConsole': chooseConsole,
+  'proxbox.row.openSsh': openSshSession,
+  'proxbox.row.openRemoteWindow': openRemoteWindow,
+  'proxbox.row.copySshCommand': copySshCommand,
+  'proxbox.row.changeSshDestination': changeSshDestination,
   'proxbox.row.openInProxmox': openInProxmox,
   'proxbox.row.manageInProxmox': manageInProxmox,
   'proxbox.row.openInNetBox': openInNetBox,
