@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { fieldsOfOption } from '../../src/aggregator/changes/guest/documentFields.ts';
 import { otherSettings } from '../../src/aggregator/changes/guest/otherSettings.ts';
+import { fieldsOfOption } from '../../src/contract/intent/options/entryFields.ts';
 import {
   type GuestConfigValues,
   type GuestOption,

@@ -103,7 +103,12 @@ const expectedSettingsSchema = lazyStrictObject(() => ({
   options: z
     .record(z.string().max(40), optionValueSchema)
     .optional()
-    .describe('Current values of the advanced options of the hardware form, by field.'),
+    .describe('Current values of the options of the hardware form, by field.'),
+  ssh_keys: z
+    .array(z.string().max(16_384))
+    .max(256)
+    .optional()
+    .describe('Current SSH public keys of cloud-init.'),
   boot_order: z.array(z.string().max(16)).max(128).optional().describe('Current boot order.'),
 }));
 

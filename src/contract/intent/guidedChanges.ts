@@ -105,6 +105,8 @@ export const nodeResourcesSchema = lazyObject(() => ({
     z.object({ ...optionChoiceSchema.shape, content: z.array(z.string()), disk_format: lenientText }),
   ),
   bridges: lenientRows(z.string()),
+  /** The names of the node's resource mappings by type (`pci`, `usb`, `dir`), for the types that could be read. Absent on older servers. */
+  mappings: z.record(z.string(), z.array(z.string())).optional().catch(undefined),
 }));
 export type NodeResources = z.infer<typeof nodeResourcesSchema>;
 
@@ -129,8 +131,10 @@ export const guestSettingsSchema = lazyObject(() => ({
   has_cloud_init: lenientFlag,
   /** The disks that can be enlarged. */
   disks: lenientRows(z.object({ key: z.string(), storage: z.string(), size_gib: z.number() })),
-  /** The advanced options of the hardware form, by field. Absent before version 0.6.0. */
+  /** The options of the hardware form, by field. A list is in Proxmox syntax. Absent before version 0.6.0. */
   options: z.record(z.string(), optionValueSchema).optional().catch(undefined),
+  /** The public keys of a VM's cloud-init user. Absent unless the caller may edit the VM, and on older servers. */
+  ssh_keys: z.array(z.string()).optional().catch(undefined),
   /** The keys whose values take effect only at the next start. Absent before version 0.6.0. */
   pending: z.array(z.string()).optional().catch(undefined),
   /** Absent before version 0.4.0. */

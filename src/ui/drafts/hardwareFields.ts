@@ -13,8 +13,10 @@ import { bootDevicePattern } from '../../contract/intent/options/valueSchemas.ts
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { FormFields, InputParser } from '../forms/formFields.ts';
 import { hardwareMessages } from '../hardware/hardwareMessages.ts';
+import { cloudInitFields } from './cloudInitFields.ts';
 import { creationMessages } from './creationMessages.ts';
 import { editMessages as messages } from './editMessages.ts';
+import { mappedDeviceFields } from './mappedDeviceFields.ts';
 import { defaultBridge, defaultDiskGib, formatOption } from './newGuest.ts';
 import { advancedOptionFields, diskSwitchFields, type OptionEdits } from './optionFields.ts';
 import { diskSize, formatGib, gibFieldText, parseCores, parseMemory, wholeNumber } from './settingInputs.ts';
@@ -81,11 +83,13 @@ export function hardwareFields(fields: FormFields, base: HardwareChoices): Hardw
     hardware === undefined
       ? { drives: [], nics: [], bootOrder: undefined }
       : deviceFields(fields, { ...base, hardware });
+  const cloudInit = cloudInitFields(fields, settings);
+  const mapped = mappedDeviceFields(fields, settings, base.resources.mappings);
   fields.section(messages.advanced());
   const isAdvanced =
     settings.options !== undefined &&
     fields.checkbox('advanced', { label: messages.editAdvanced(), width: 'full' });
-  const options = isAdvanced ? advancedOptionFields(fields, settings) : {};
+  const options = { ...cloudInit, ...mapped, ...(isAdvanced && advancedOptionFields(fields, settings)) };
   const editedDisks = disks.flatMap((disk) => {
     const switches = diskSwitchFields(
       fields,

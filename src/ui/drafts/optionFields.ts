@@ -20,14 +20,15 @@ export function advancedOptionFields(fields: FormFields, { kind, options = {} }:
   const edits: Record<string, OptionValue | null> = {};
   for (const option of kind === 'unknown' ? [] : guestOptions[kind]) {
     const current = options[option.field];
-    if (current === undefined || option.formLabel === undefined) continue;
+    if (current === undefined || option.formLabel === undefined || option.formSection !== undefined) continue;
     const value = optionField(fields, option, option.formLabel, current);
     if (value !== undefined && value !== current) edits[option.field] = value;
   }
   return edits;
 }
 
-function optionField(
+/** Declares the field of an option. Returns `null` to reset it, and `undefined` for an unchanged or invalid text. */
+export function optionField(
   fields: FormFields,
   option: GuestOption,
   label: string,

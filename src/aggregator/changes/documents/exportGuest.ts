@@ -2,6 +2,7 @@ import { busOf, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind, GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import { fieldsOfOption, mergeFields } from '../../../contract/intent/options/entryFields.ts';
 import {
   type GuestConfigValues,
   guestOptions,
@@ -12,7 +13,7 @@ import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { removedOptions } from '../guest/deviceResets.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
-import { deviceEntry, documentValue, fieldsOfOption, mergeFields } from '../guest/documentFields.ts';
+import { deviceEntry, documentValue } from '../guest/documentFields.ts';
 import { identityFieldOf } from '../guest/entryIdentity.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
 import { otherSettings } from '../guest/otherSettings.ts';

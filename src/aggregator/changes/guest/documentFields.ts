@@ -2,7 +2,7 @@ import { cdMedium } from '../../../base/cdDrive.ts';
 import { isNicKey } from '../../../base/deviceKeys.ts';
 import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { DevicePayload, GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import type { DevicePayload } from '../../../contract/intent/guestPayload.ts';
 import {
   type GuestConfigValues,
   type GuestOption,
@@ -14,13 +14,6 @@ import { normalizeNic } from './mergeDevice.ts';
 import { pendingTag } from './tags.ts';
 
 /** Expresses a guest's settings as the fields of a document. */
-
-/** Returns the fields that give an option this value. */
-export function fieldsOfOption({ field }: GuestOption, value: OptionValue): Partial<GuestPayload> {
-  if (field === 'cloud_init.network') return { cloud_init: { network: { ipconfig0: String(value) } } };
-  const [group = '', name] = field.split('.');
-  return { [group]: name === undefined ? value : { [name]: value } };
-}
 
 /** Returns the value of an option as a document gives it; `null` if it has none, or if it may hold a secret. */
 export function documentValue(option: GuestOption, config: GuestConfigValues): OptionValue | null {
@@ -51,16 +44,4 @@ function toOptions(pairs: Iterable<readonly [string, string]>): Record<string, s
   return Object.fromEntries(
     [...pairs].map(([name, value]) => [name, /^(?:0|[1-9]\d{0,8})$/.test(value) ? Number(value) : value]),
   );
-}
-
-/** Combines the fields of several settings. */
-export function mergeFields(parts: readonly Partial<GuestPayload>[]): Partial<GuestPayload> {
-  const merged: Partial<GuestPayload> = {};
-  for (const { disks, nics, cloud_init: cloudInit, ...others } of parts) {
-    Object.assign(merged, others);
-    if (disks !== undefined) merged.disks = [...(merged.disks ?? []), ...disks];
-    if (nics !== undefined) merged.nics = [...(merged.nics ?? []), ...nics];
-    if (cloudInit !== undefined) merged.cloud_init = { ...merged.cloud_init, ...cloudInit };
-  }
-  return merged;
 }

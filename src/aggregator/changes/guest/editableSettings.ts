@@ -5,6 +5,7 @@ import { compareNatural } from '../../../base/text.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import { fieldValue, guestOptions, optionValue } from '../../../contract/intent/options/guestOptions.ts';
+import { codecs } from '../../../contract/intent/options/optionCodecs.ts';
 import { bootDevicePattern } from '../../../contract/intent/options/valueSchemas.ts';
 import { parseTags, pendingTag } from './tags.ts';
 
@@ -25,10 +26,12 @@ export function editableSettings(
     memory_mib: Number(fieldValue(kind, 'memory_mib', config)),
     options: Object.fromEntries(
       guestOptions[kind].flatMap((option) => {
+        if (option.formLabel === undefined || option.exported === 'never') return [];
         const value = optionValue(option, config);
-        return option.formLabel === undefined || Array.isArray(value) ? [] : [[option.field, value]];
+        return [[option.field, Array.isArray(value) ? option.codec.encode(value) : value]];
       }),
     ),
+    ssh_keys: kind === 'qemu' ? codecs.sshKeys.decode(config.sshkeys ?? '') : undefined,
     has_cloud_init: hasCloudInitDrive(config),
     disks: volumesOf(config).flatMap((disk) => {
       const { key, role, storage } = disk;

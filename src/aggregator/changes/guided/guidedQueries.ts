@@ -1,3 +1,4 @@
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import { snapshotFormat, storageCapabilities } from '../../../base/storageCapabilities.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { operatorPrivileges } from '../../../contract/config/accessLevels.ts';
@@ -9,6 +10,7 @@ import type {
   TokenCheck,
 } from '../../../contract/intent/guidedChanges.ts';
 import { preconditionMessages } from '../../../contract/operate/optionValidationMessages.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { pendingKeys } from '../../../pve/guestPending.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
@@ -21,11 +23,12 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { findGuest, readGuestState, readGuestStatus } from '../probe/guestState.ts';
 import { describeHardware } from './describeHardware.ts';
 
-/** Lists the available storages and the bridges of a node. Rejects with `HttpFailure`. */
+/** Lists the available storages, the bridges and the resource mappings of a node. Rejects with `HttpFailure`. */
 export async function readNodeResources(probe: ClusterProbe, node: string): Promise<NodeResources> {
-  const [facts, networks] = await Promise.all([
+  const [facts, networks, mappings] = await Promise.all([
     probe.factsWithFreeSpace(node, ({ content }) => content.some((type) => type !== 'backup')),
     probe.bridges(node),
+    readMappings(probe.api, node),
   ]);
   const rows = facts.storages.filter(
     (row) => row.node === node && row.available && storageCapabilities(row).canAllocate,
@@ -36,7 +39,18 @@ export async function readNodeResources(probe: ClusterProbe, node: string): Prom
       return { ...choice, content: [...(row?.content ?? [])], disk_format: snapshotFormat(row?.type) };
     }),
     bridges: networks?.bridges ?? [],
+    mappings,
   };
+}
+
+async function readMappings(api: ClusterApi, node: string): Promise<Record<string, string[]>> {
+  const lists = (['pci', 'usb', 'dir'] as const).map(async (type) => {
+    const names = (await orNull(pveApi.mappings.read(api, { type })))?.rows
+      .filter(({ map }) => map.some((device) => parsePropertyString(device).pairs.get('node') === node))
+      .map(({ id }) => id);
+    return names === undefined ? [] : [[type, names.sort(compareNatural)] as const];
+  });
+  return Object.fromEntries((await Promise.all(lists)).flat());
 }
 
 /** Lists the catalog's templates that a node can run, with plain distributions first. Rejects with `HttpFailure`. */

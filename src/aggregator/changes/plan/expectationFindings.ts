@@ -28,6 +28,9 @@ export function expectationFindings(
       (field) => expected[field] !== undefined && expected[field] !== actual[field],
     ),
     ...Object.keys(options).filter((field) => actual.options?.[field] !== options[field]),
+    ...(expect.ssh_keys === undefined || expect.ssh_keys.join('\n') === actual.ssh_keys?.join('\n')
+      ? []
+      : ['cloud_init.ssh_keys']),
     ...Object.keys(disks).filter(
       (disk) => actual.disks.find(({ key }) => key === disk)?.size_gib !== disks[disk],
     ),

@@ -18,6 +18,8 @@ export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): Visib
   const field = 'cloud_init.ssh_keys';
   if (payload.description !== undefined) payload.description = redactFreeText(payload.description);
   if (payload.entrypoint !== undefined) payload.entrypoint = redactFreeText(payload.entrypoint);
+  if (payload.expect !== undefined && !actor.has(permission))
+    payload.expect = { ...payload.expect, ssh_keys: undefined };
   const namesKeys = payload.cloud_init?.ssh_keys !== undefined || payload.reset?.includes(field) === true;
   if (diff.kind === 'qemu' && namesKeys && !actor.has(permission)) {
     payload.cloud_init = { ...payload.cloud_init, ssh_keys: undefined };

@@ -15,8 +15,10 @@ import {
 import { suggestPlacement } from '../../changes/guided/suggestPlacement.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
+import { authorize } from '../../identity/authorize.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { resolveCluster, toReplyError } from './changeRequests.ts';
+import { identityOf } from './identityRoutes.ts';
 
 /** Registers the read-only routes for the wizards that create and edit guests. */
 export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: IntentService): void {
@@ -62,6 +64,10 @@ export function registerGuidedChangeRoutes(registrar: RouteRegistrar, intent: In
     })),
   );
   registrar.route(guidedChangeRoutes.guestSettings, ({ params }, request) =>
-    readCluster(params.cluster, request, (api) => readGuestSettings(api, params.vmid)),
+    readCluster(params.cluster, request, async (api) => {
+      const settings = await readGuestSettings(api, params.vmid);
+      const mayEdit = authorize(identityOf(request), 'intent_update_vm', { cluster: params.cluster });
+      return mayEdit ? settings : { ...settings, ssh_keys: undefined };
+    }),
   );
 }

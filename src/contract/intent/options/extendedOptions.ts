@@ -65,7 +65,7 @@ const memory = { privileges: ['VM.Config.Memory'] };
 const hardware = { privileges: ['VM.Config.HWType'] };
 const platform = { risks: ['platform'] } as const;
 const device = { ...hardware, codec: codecs.properties };
-const hostDevice = { ...device, risks: ['hostDevice'] } as const;
+const hostDevice = { ...device, risks: ['hostDevice'], formSection: 'devices' } as const;
 const container = { kinds: { lxc: {} } };
 const cloudInit = { privileges: ['VM.Config.Cloudinit', 'VM.Config.Network'], applies: 'running' } as const;
 const smbios = (part: string, name: string) =>
@@ -283,7 +283,7 @@ export const extendedRows = {
         intentValidationMessages.mappingRequired({ key: 'hostpci0' }),
       ),
       'Mapped PCI device, such as `mapping=gpu,pcie=1`. It needs `Mapping.Use`.',
-      hostDevice,
+      { ...hostDevice, formLabel: 'PCI device', mapping: { type: 'pci', part: 'mapping' } },
     ),
   ),
   ...numbered(
@@ -296,7 +296,12 @@ export const extendedRows = {
         intentValidationMessages.mappingRequired({ key: 'usb0' }),
       ),
       'Mapped USB device, such as `mapping=zigbee`, or `spice`. A mapping needs `Mapping.Use`.',
-      { ...hostDevice, applies: 'running' },
+      {
+        ...hostDevice,
+        applies: 'running',
+        formLabel: 'USB device',
+        mapping: { type: 'usb', part: 'mapping' },
+      },
     ),
   ),
   ...numbered(
@@ -309,7 +314,12 @@ export const extendedRows = {
         like('dirid=media'),
       ),
       'Mapped directory, such as `dirid=media`. It needs `Mapping.Use`.',
-      { ...hostDevice, privileges: ['VM.Config.Disk'] },
+      {
+        ...hostDevice,
+        privileges: ['VM.Config.Disk'],
+        formLabel: 'Directory',
+        mapping: { type: 'dir', part: 'dirid' },
+      },
     ),
   ),
   console: row('console', flag, 'Attach `/dev/console` to the container.', { ...container, default: true }),
@@ -375,7 +385,13 @@ export const extendedCloudInitRows = {
       'ipconfig1',
       oneLine.min(1),
       'IP configuration of the interface with this number, such as `ip=10.0.1.5/24`.',
-      { ...cloudInit, codec: codecs.properties, risks: ['address'] },
+      {
+        ...cloudInit,
+        codec: codecs.properties,
+        risks: ['address'],
+        formLabel: 'IP configuration',
+        formSection: 'cloudInit',
+      },
     ),
   ),
 };

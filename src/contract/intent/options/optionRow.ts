@@ -40,8 +40,12 @@ export interface OptionTraits {
   readonly lastKey?: string;
   /** Whether the option differs from the previous one only in its number. */
   readonly isRepetition?: boolean;
-  /** Puts the option among the advanced options of the hardware form. */
+  /** Puts the option into the hardware form. */
   readonly formLabel?: string | undefined;
+  /** Default: the advanced options. */
+  readonly formSection?: 'cloudInit' | 'devices';
+  /** For a device of the node, the type of its resource mapping and the part that names the mapping. */
+  readonly mapping?: { readonly type: 'pci' | 'usb' | 'dir'; readonly part: string };
 }
 
 /** A row of the option table. */

@@ -473,6 +473,8 @@ export const cloudInitRows = {
     key: 'ciuser',
     default: null,
     risks: ['login'],
+    formLabel: 'User',
+    formSection: 'cloudInit',
   },
   ssh_keys: {
     ...cloudInit,
@@ -486,6 +488,8 @@ export const cloudInitRows = {
     risks: ['login'],
     reset: 'explicit',
     exported: 'never',
+    formLabel: 'SSH public keys',
+    formSection: 'cloudInit',
   },
   user_data: {
     ...cloudInit,
@@ -520,6 +524,8 @@ export const cloudInitRows = {
     key: 'ipconfig0',
     default: null,
     risks: ['address'],
+    formLabel: 'IP configuration',
+    formSection: 'cloudInit',
   },
   search_domain: {
     ...cloudInit,
@@ -528,6 +534,8 @@ export const cloudInitRows = {
     key: 'searchdomain',
     default: null,
     risks: ['dns'],
+    formLabel: 'DNS search domain',
+    formSection: 'cloudInit',
   },
   dns_servers: {
     ...cloudInit,
@@ -536,6 +544,8 @@ export const cloudInitRows = {
     key: 'nameserver',
     default: null,
     risks: ['dns'],
+    formLabel: 'DNS servers',
+    formSection: 'cloudInit',
   },
   upgrade: {
     ...cloudInit,
@@ -544,6 +554,8 @@ export const cloudInitRows = {
     key: 'ciupgrade',
     default: true,
     risks: [],
+    formLabel: 'Upgrade packages',
+    formSection: 'cloudInit',
   },
   ...extendedCloudInitRows,
 } satisfies Record<string, OptionRow>;

@@ -1,5 +1,7 @@
 import { capitalize } from '../../../base/text.ts';
 import type { CreationSources, GuestSettings } from '../../../contract/intent/guidedChanges.ts';
+import { fieldsOfOption, mergeFields } from '../../../contract/intent/options/entryFields.ts';
+import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
@@ -10,6 +12,7 @@ import {
   type HardwareEdit,
   hardwareFields,
 } from '../../drafts/hardwareFields.ts';
+import { newDeviceField } from '../../drafts/mappedDeviceFields.ts';
 import { planHeading } from '../../drafts/planSummary.ts';
 import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
@@ -20,6 +23,7 @@ import { type EditedFields, updateEntry } from '../drafts/editedGuest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
 import { planIntent } from './intentPlan.ts';
+import { returnToGuest } from './returnToGuest.ts';
 
 /** The form of the commands that edit a guest's hardware. Its subject is the guest. */
 
@@ -82,7 +86,8 @@ async function planHardware(
   return planIntent(target, {
     title: messages.hardwareTitle(),
     entry: updateEntry(guest, editedFields(settings, edit)),
-    fieldOf: (finding) => fieldOf(finding, edit),
+    fieldOf: (finding) => optionFieldOf(finding, edit, settings) ?? fieldOf(finding, edit),
+    reportSuccess: (result) => returnToGuest(target, guest, result),
     describe: ({ changes, findings, node }) => ({
       blocks: [
         planHeading(formatGuestLabel(guest), node),
@@ -117,7 +122,11 @@ function editedFields(
   // The other edits of a container take effect at once, and an older server rejects `allow_pending` for it.
   const mayBePending = kind === 'qemu' || edited.length + switched.length > 0;
   return {
-    ...Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null)),
+    ...mergeFields(
+      Object.entries(options).flatMap(([field, value]) =>
+        value === null ? [] : fieldsOfOption({ field }, value),
+      ),
+    ),
     reset: reset.length === 0 ? undefined : reset,
     cores,
     memory_mib: memoryMib,
@@ -129,7 +138,8 @@ function editedFields(
       options:
         edited.length === 0
           ? undefined
-          : Object.fromEntries(edited.map((field) => [field, settings.options?.[field] ?? null])),
+          : Object.fromEntries(Object.entries(settings.options ?? {}).filter(([field]) => field in options)),
+      ssh_keys: 'cloud_init.ssh_keys' in options ? settings.ssh_keys : undefined,
       cores: cores === undefined ? undefined : settings.cores,
       memory_mib: memoryMib === undefined ? undefined : settings.memory_mib,
       boot_order: bootOrder && hardware?.boot_order,
@@ -151,12 +161,20 @@ const fieldNames: Readonly<Record<string, string>> = {
   boot_order: 'bootOrder',
 };
 
-function fieldOf(
+function optionFieldOf(
   { code, field }: PlanFinding,
-  { disks, drives, nics, options }: HardwareEdit,
+  { options }: HardwareEdit,
+  settings: GuestSettings,
 ): string | undefined {
+  const name = Object.keys(options).find((edited) => `${field}.`.startsWith(`${edited}.`));
+  if (name === undefined) return undefined;
+  const option = optionOfField('qemu', name);
+  if (option?.key.startsWith('ipconfig')) return `${name}.${fieldNames[code] === 'gateway' ? 'gw' : 'ip'}`;
+  return option?.mapping !== undefined && settings.options?.[name] === null ? newDeviceField : name;
+}
+
+function fieldOf({ code, field }: PlanFinding, { disks, drives, nics }: HardwareEdit): string | undefined {
   const [root = '', index] = field?.split('.') ?? [];
-  if (root in options) return root;
   const devices =
     root === 'nics' ? nics : root === 'disks' || root === 'storage' ? [...disks, ...drives] : [];
   return fieldNames[code] ?? fieldNames[root] ?? devices[devices.length === 1 ? 0 : Number(index)]?.field;

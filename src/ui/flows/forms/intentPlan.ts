@@ -3,6 +3,7 @@ import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import type { AccessNeed } from '../../../contract/access/clusterAccess.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Block } from '../../../contract/page.ts';
 import { accessButton, levelFor } from '../../access/accessButton.ts';
 import { rightsMessages } from '../../access/rightsMessages.ts';
@@ -22,6 +23,14 @@ import type { FormTarget } from './formTarget.ts';
 
 /** The plan of a form that creates or edits a guest through an intent document. */
 
+/** An entry whose run has succeeded. */
+export interface AppliedEntry {
+  readonly run: IntentRun;
+  readonly changes: PlanVerdict['changes'];
+  /** The key of the run's page, which has replaced the form. */
+  readonly pageKey: string | null;
+}
+
 export interface IntentPlanOptions {
   readonly title: string;
   readonly entry: DocumentGuest;
@@ -30,7 +39,7 @@ export interface IntentPlanOptions {
   fieldOf(finding: PlanFinding): string | undefined;
   describe(verdict: PlanVerdict): Pick<FormPlanView, 'blocks' | 'notices' | 'submitLabel'>;
   /** Replaces the notification of a successful run. */
-  reportSuccess?(): Promise<void>;
+  reportSuccess?(result: AppliedEntry): Promise<void>;
 }
 
 /** Converts a finding of the server. A verdict that this version does not know blocks the form. */
@@ -150,12 +159,15 @@ async function apply(
   )
     return;
   const follower = await session.apply();
-  if (session.runLocation !== null) didStart(runPageKey(session.runLocation));
+  const pageKey = session.runLocation && runPageKey(session.runLocation);
+  if (pageKey !== null) didStart(pageKey);
   const run = await showRunProgress(context, document, follower);
   if (run === null) return;
   const { reportSuccess } = options;
   // The notification may stay open for a long time, and its buttons need the draft.
   void withDrafts([draft], () =>
-    isRunSuccessful(run) && reportSuccess ? reportSuccess() : showRunResult(context, document, run),
+    isRunSuccessful(run) && reportSuccess
+      ? reportSuccess({ run, pageKey, changes: plan.verdicts.flatMap(({ changes }) => changes) })
+      : showRunResult(context, document, run),
   );
 }

@@ -1,0 +1,38 @@
+import { capitalize, joinSentences, plainText } from '../../../base/text.ts';
+import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { formatGuestLabel } from '../../changes/planText.ts';
+import { editMessages as messages } from '../../drafts/editMessages.ts';
+import type { GuestTab } from '../../guest/guestContent.ts';
+import { tabInput } from '../../pages/blocks.ts';
+import { settingText } from '../../plans/changesText.ts';
+import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
+import type { FormTarget } from './formTarget.ts';
+import type { AppliedEntry } from './intentPlan.ts';
+
+/** Reports a successful edit, and replaces its form with the guest's page unless the user has gone elsewhere. */
+export async function returnToGuest(
+  { context: { host, model }, entry }: FormTarget,
+  guest: Guest,
+  { run, changes, pageKey }: AppliedEntry,
+): Promise<void> {
+  if (host.activePageKey('proxbox.plan') === pageKey) {
+    const page = await host.openPage('proxbox.guest', model.guestId(entry.id, guest.vmid), {
+      replacedPlanKey: pageKey,
+    });
+    await page.handle({ kind: 'input', name: tabInput, value: 'hardware' satisfies GuestTab });
+  }
+  const hasCloudInit =
+    guest.kind === 'qemu' &&
+    changes.some(({ key }) => optionsOfKey('qemu', key)[0]?.formSection === 'cloudInit');
+  const text = joinSentences(
+    messages.edited({
+      guest: formatGuestLabel(guest),
+      changes: plainText(changes.map((change) => capitalize(settingText(change))).join('. '), 200),
+    }),
+    run.results.some(({ outcome }) => outcome === 'waits_for_restart') ? messages.editedPending() : null,
+    hasCloudInit ? messages.editedCloudInit() : null,
+  );
+  const choice = await host.notify('info', text, { openRun: pageKey && intentCommandMessages.openRun() });
+  if (choice !== undefined && pageKey !== null) await host.openPage('proxbox.plan', pageKey);
+}
