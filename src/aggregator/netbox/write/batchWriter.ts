@@ -28,6 +28,7 @@ const targetBatchSizes = { exclusive: 20, shared: 50 } as const;
  */
 const targetDurationMs = 10_000;
 
+type BatchClient = Pick<NetBoxClient, 'send' | 'maxConcurrency'>;
 type Method = keyof typeof maxBatchSizes;
 
 /** The request body for one object. */
@@ -38,12 +39,12 @@ export type Body = Readonly<Record<string, unknown>>;
  * the rest is sent again.
  */
 export class BatchWriter {
-  readonly #client: NetBoxClient;
+  readonly #client: BatchClient;
   readonly #clock: Clock;
-  /** The highest observed time per object, by path. */
+  /** The estimated time per object, by path. */
   readonly #msPerObject = new Map<string, number>();
 
-  constructor(client: NetBoxClient, clock: Clock) {
+  constructor(client: BatchClient, clock: Clock) {
     this.#client = client;
     this.#clock = clock;
   }
@@ -60,23 +61,28 @@ export class BatchWriter {
     isExclusive = true,
   ): Promise<(number | WriteFailure)[]> {
     const results: (number | WriteFailure)[] = [];
+    // NetBox locks the counter of each VM's type, so concurrent batches deadlock unless they have the same order.
+    const sorted = [...objects.entries()].sort(([, a], [, b]) => vmTypeOf(a) - vmTypeOf(b));
     await forEachBounded(
       this.#batches(
         method,
         path,
-        objects,
+        sorted.map(([, object]) => object),
         isExclusive ? targetBatchSizes.exclusive : targetBatchSizes.shared,
       ),
       this.#client.maxConcurrency,
       async ({ start, list }) => {
-        const startedMs = this.#clock.monotonicMs();
-        const responses = await this.#writeBatch(method, path, list);
-        const msPerObject = (this.#clock.monotonicMs() - startedMs) / list.length;
-        this.#msPerObject.set(path, Math.max(msPerObject, this.#msPerObject.get(path) ?? 0));
-        for (const [index, response] of responses.entries()) results[start + index] = response;
+        const responses = await this.#writeBatch(method, path, list, true);
+        for (const [index, [position]] of sorted.slice(start, start + list.length).entries())
+          results[position] = responses[index] ?? { message: netboxSyncMessages.noResult() };
       },
     );
     return results;
+  }
+
+  /** A slow batch shrinks the next one at once, and each fast batch at most doubles it. */
+  #recordSpeed(path: string, msPerObject: number): void {
+    this.#msPerObject.set(path, Math.max(msPerObject, (this.#msPerObject.get(path) ?? 0) / 2));
   }
 
   /** Yields batches lazily, so that each size reflects the latest measured speed. */
@@ -94,14 +100,19 @@ export class BatchWriter {
     return Math.min(maxBatchSizes[method], Math.ceil(count / batchCount), maxForDuration);
   }
 
+  /** @param isMeasured false for a retry, whose few objects would be charged with the whole cost of a request. */
   async #writeBatch(
     method: Method,
     path: string,
     objects: readonly Body[],
+    isMeasured = false,
   ): Promise<(number | WriteFailure)[]> {
     if (objects.length === 0) return [];
     try {
-      return resultsFor(method, objects, await this.#client.send(method, path, objects));
+      const startedMs = this.#clock.monotonicMs();
+      const reply = await this.#client.send(method, path, objects);
+      if (isMeasured) this.#recordSpeed(path, (this.#clock.monotonicMs() - startedMs) / objects.length);
+      return resultsFor(method, objects, reply);
     } catch (error) {
       if (!(error instanceof NetBoxRejectionError)) throw error;
       // Permissions apply to all objects of a kind, so retrying part of the batch is pointless.
@@ -143,6 +154,10 @@ export class BatchWriter {
       ...(await this.#writeBatch(method, path, objects.slice(middle))),
     ];
   }
+}
+
+function vmTypeOf({ virtual_machine_type: id }: Body): number {
+  return typeof id === 'number' ? id : 0;
 }
 
 /** Extracts the IDs from a response. NetBox 4.6 silently skips objects that it cannot find in a bulk update. */
