@@ -2,6 +2,7 @@ import { excludedOptions } from '../../src/contract/intent/options/excludedOptio
 import { exclusionMessages } from '../../src/contract/intent/options/exclusionMessages.ts';
 import { type GuestOption, guestOptions } from '../../src/contract/intent/options/guestOptions.ts';
 import { optionRisks } from '../../src/contract/intent/options/optionRisks.ts';
+import { deviceOptionTables } from './deviceOptionTables.ts';
 import { table } from './markdownTable.ts';
 
 const takesEffect = { running: 'at once', restart: 'at the next start', creation: 'only for a new guest' };
@@ -16,6 +17,7 @@ export function guestOptionsPage(): string[] {
     table(head, guestOptions.qemu.filter(({ isRepetition }) => !isRepetition).map(toRow)),
     '## Containers',
     table(head, guestOptions.lxc.map(toRow)),
+    ...deviceOptionTables(),
     '## Settings that are not options',
     table(
       ['In Proxmox', 'Reason'],
@@ -37,7 +39,7 @@ function toRow(option: GuestOption): string[] {
       ? `${option.description} Kept if a complete entry omits it.`
       : option.description,
     part === undefined || isMainPart === true ? code(key) : `${code(part)} in ${code(key)}`,
-    code(String(option.default ?? '')),
+    code(Array.isArray(option.default) ? `[${option.default.join(', ')}]` : String(option.default ?? '')),
     takesEffect[option.applies],
     option.risks.map((risk) => optionRisks[risk]).join(', or '),
     rootPrivilege === undefined ? privileges : `${privileges}, and ${code(rootPrivilege)} on \`/\``,

@@ -11,6 +11,7 @@ import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.
 import type { GuestConfigValues } from '../../src/contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../src/contract/intent/plan.ts';
 import { isIgnored, recordOf } from '../../src/ha/prediction/clusterSnapshot.ts';
+import { intentEditorMessages } from '../../src/ui/documents/intentEditorMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { publicKey } from '../support/publicKey.ts';
 import { runCommand } from '../support/runCommand.ts';
@@ -91,6 +92,23 @@ describe('scripts that export, plan and apply', () => {
     const disks = [{ key: 'scsi5', value: 'local-zfs:1' }];
     const { stdout } = await exits(changes, 'plan', { op: 'update', kind: 'qemu', vmid: 111, disks });
     assert.match(stdout, messagePattern(consequenceMessages.replicaIncomplete));
+  });
+
+  it('list the addresses of guests on request', async () => {
+    const addresses = async (...flags: string[]) =>
+      JSON.parse((await cli('guests 101 --json', ...flags)).stdout).guests[0].addresses;
+    const shown: string[] = JSON.parse((await cli('show 101 --json')).stdout).addresses;
+    assert.equal((await addresses('--addresses'))[0], shown[0]?.split('/')[0] ?? assert.fail());
+    assert.equal(await addresses(), undefined);
+  });
+
+  it('are asked for a list instead of a shorter text', async () => {
+    const file = path.join(folder, 'hotplug.yaml');
+    writeFileSync(
+      file,
+      'version: 1\ncluster: lab\nguests: [{ op: update, kind: qemu, vmid: 101, hotplug: "network,disk,usb" }]',
+    );
+    assert.match((await cli('plan', file)).stderr, messagePattern(intentEditorMessages.expectedList));
   });
 
   it('get no warning for unchanged guests, or for new tags and notes', async () => {

@@ -72,16 +72,26 @@ export const clustersCommand = defineCommand(withCluster, async ({ call }, _args
   return reportGaps(clusters, ...summaryGaps(clusters));
 });
 
-export const guestsCommand = defineCommand(
-  (command) => withCluster(command).argument('[QUERY...]', messages.queryArgument()),
+export const guestsCommand = defineCommand<{ readonly addresses?: boolean }>(
+  (command) =>
+    withCluster(command)
+      .argument('[QUERY...]', messages.queryArgument())
+      .option('--addresses', messages.addressesOption()),
   async (server, words, options) => {
-    const result = await readGuests(server, words.join(' '), options.cluster);
+    const result = await readGuests(
+      server,
+      words.join(' '),
+      options.cluster,
+      options.addresses ? { addresses: 'true' } : {},
+    );
     const { guests, undecided, clusters } = result;
     printResult(options, toWire(guestQuerySchema, result), () =>
       guestTableLines(
-        messages.guestColumns(),
+        options.addresses
+          ? `${messages.guestColumns()},${messages.addressColumn()}`
+          : messages.guestColumns(),
         ['TAGS', 'TYPE', 'DETAIL'],
-        guests.map(({ cluster, vmid, name, kind, node, state, label, tags }) => [
+        guests.map(({ cluster, vmid, name, kind, node, state, label, tags, addresses }) => [
           cluster,
           vmid,
           name,
@@ -90,14 +100,17 @@ export const guestsCommand = defineCommand(
           state,
           tags.join(),
           label.toLowerCase() === state ? null : label,
+          ...(options.addresses ? [addresses?.join() ?? null] : []),
         ]),
       ),
     );
+    const unread = guests.filter(({ addresses }) => addresses === null).length;
     const count = guests.filter(({ state }) => state === 'unknown').length;
     const code = reportGaps(
       clusters,
       undecided > 0 && queryMessages.undecided({ count: undecided }),
       count > 0 && messages.unknownGuests({ count }),
+      unread > 0 && messages.addressesUnread({ count: unread }),
     );
     if (code === exitCodes.ok && guests.length === 0) printNotes(messages.noMatches());
     return code;

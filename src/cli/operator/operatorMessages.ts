@@ -186,6 +186,10 @@ export const operatorMessages = defineMessages('cliOperator', {
   guestFacts:
     'State,Cluster,Node,HA,Pool,Tags,Addresses,Uptime,CPU,Memory,Performance,Backup,Replication,Snapshots',
   replicationJob: 'Job {id} to {target}: {state}.',
+  addressesOption: 'also list the IP addresses',
+  addressColumn: 'ADDRESSES',
+  addressesUnread:
+    'The addresses of {count} {count:guest|guests} have not been read. Check that their nodes are online, and try again.',
   guestColumns: 'CLUSTER,VMID,NAME,TYPE,NODE,STATE,TAGS,DETAIL',
   alarmColumns: 'SEVERITY,CLUSTER,AGE,SUMMARY,ACKNOWLEDGED,ID',
   silenceColumns: 'ID,CLUSTER,SUBJECT,KIND,EXPIRES,USER,COMMENT',

@@ -18,10 +18,11 @@ export async function readGuests(
   { call }: ServerConnection,
   q: string,
   cluster: string | undefined,
+  extras: { readonly addresses?: 'true' } = {},
 ): Promise<GuestQueryResult> {
   const guests: GuestState[] = [];
   for (;;) {
-    const query = { cluster, q, limit: pageSize, offset: guests.length };
+    const query = { cluster, q, limit: pageSize, offset: guests.length, ...extras };
     const page = await call(queryRoutes.guestStates, { query, timeoutMs: longTimeoutMs });
     if (guests.length === 0) printNotes(...(page.warnings ?? []));
     guests.push(...page.guests);

@@ -30,6 +30,13 @@ export const guestStateSchema = guestSchema
     haManaged: true,
   })
   .extend({
+    addresses: z
+      .array(z.string())
+      .nullish()
+      .catch(null)
+      .describe(
+        'On request, the IP addresses without prefix length, IPv4 first. `null` if they have not been read.',
+      ),
     state: z.enum(effectiveStates).catch('unknown').describe('What the guest is really doing.'),
     reportedStatus: lenientText.describe('The status that Proxmox reports, which can be minutes old.'),
     ...displayedStateFields,

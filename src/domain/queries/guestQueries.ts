@@ -27,6 +27,7 @@ export interface GuestQuery {
   readonly protectionOf?: (entry: ClusterEntry, vmid: number) => GuestProtection | undefined;
   /** Returns the IP and MAC addresses of a guest; `undefined` if they have not been read. */
   readonly addressesOf?: (entry: ClusterEntry, vmid: number) => readonly string[] | undefined;
+  readonly listsAddresses?: boolean;
 }
 
 const stateOrder = ['down', 'frozen', 'unknown'];
@@ -35,7 +36,7 @@ const stateOrder = ['down', 'frozen', 'unknown'];
 export function queryGuests(
   model: FleetModel,
   entries: readonly ClusterEntry[],
-  { terms, offset, limit, order, protectionOf, addressesOf }: GuestQuery,
+  { terms, offset, limit, order, protectionOf, addressesOf, listsAddresses }: GuestQuery,
   nowMs: number,
 ): GuestQueryResult {
   const others = undecidedQueries(terms);
@@ -78,7 +79,10 @@ export function queryGuests(
   const isFound = matches.length > 0 && addressTerms.every(({ value }) => isCompleteAddress(value));
   const warnings = warnAboutUnknownNames(model, entries, terms);
   return {
-    guests: matches.slice(offset, offset + limit).map((match) => toGuestState(model, match)),
+    guests: matches.slice(offset, offset + limit).map((match) => ({
+      ...toGuestState(model, match),
+      ...(listsAddresses && { addresses: ipAddresses(addressesOf?.(match.entry, match.guest.vmid)) }),
+    })),
     total: matches.length,
     ...(warnings.length > 0 && { warnings }),
     undecided: undecided + (isFound ? 0 : withoutAddress),
@@ -87,6 +91,14 @@ export function queryGuests(
 }
 
 const macPattern = /^(?:[0-9a-f]{2}:){5}[0-9a-f]{2}$/;
+
+function ipAddresses(addresses: readonly string[] | undefined): string[] | null {
+  return (
+    addresses
+      ?.filter((address) => !macPattern.test(address))
+      .sort((a, b) => Number(a.includes(':')) - Number(b.includes(':'))) ?? null
+  );
+}
 
 function isCompleteAddress(text: string): boolean {
   return (

@@ -22,8 +22,14 @@ export interface SchemaProblem {
 
 /** Returns the schema violations of a document. For each path, only the last and most specific issue is kept. */
 export function schemaProblems(error: z.ZodError, value: unknown): SchemaProblem[] {
-  const problems = error.issues.flatMap((issue) => problemsOf(issue, [], value));
-  return [...new Map(problems.map((problem) => [JSON.stringify(problem.path), problem])).values()];
+  const byPath = new Map<string, SchemaProblem>();
+  for (const problem of error.issues.flatMap((issue) => problemsOf(issue, [], value))) {
+    const path = JSON.stringify(problem.path);
+    // Zod also applies the length limits of a list to a text, and those of a text to a list.
+    const isLimit = problem.code === 'too_big' || problem.code === 'too_small';
+    if (!isLimit || byPath.get(path)?.code !== 'invalid_type') byPath.set(path, problem);
+  }
+  return [...byPath.values()];
 }
 
 function problemsOf(issue: z.core.$ZodIssue, parentPath: SourcePath, value: unknown): SchemaProblem[] {

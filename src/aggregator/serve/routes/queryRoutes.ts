@@ -69,7 +69,8 @@ export function registerQueryRoutes(
     const entries = await loadClusters(request, cluster);
     const error = explainUnknownFilter(terms) ?? explainImpossibleFilter(terms);
     if (error !== null) throw ReplyError.application(422, queryMessages.invalid(), error);
-    const addresses = await readAddresses(terms.some(isAddressTerm) ? entries : []);
+    const listsAddresses = query.addresses === 'true';
+    const addresses = await readAddresses(listsAddresses || terms.some(isAddressTerm) ? entries : []);
     const addressesOf = ({ record }: ClusterEntry, vmid: number) => addresses.get(`${record.key}/${vmid}`);
     const backups = needsProtectionData(terms)
       ? await readBackups(entries.map(({ record }) => record.key))
@@ -81,7 +82,7 @@ export function registerQueryRoutes(
     return queryGuests(
       alarms.model,
       entries,
-      { terms, offset, limit, order, protectionOf, addressesOf },
+      { terms, offset, limit, order, protectionOf, addressesOf, listsAddresses },
       clock.now(),
     );
   });
