@@ -71,6 +71,7 @@ export const documentGuestSchema = z.discriminatedUnion('op', [
       complete: true,
       unmanaged: true,
       baseline: true,
+      make_template: true,
       disks: true,
       nics: true,
       add_tags: true,

@@ -1,6 +1,14 @@
 import { PveError, parameterError } from '../pveError.ts';
 import { applyPending, refreshDerivedFields } from '../world/guestConfig.ts';
-import { isCdrom, isDiskKey, markUnused, parseDisk, volumeOf, withCurrentSize } from '../world/guestDisks.ts';
+import {
+  isCdrom,
+  isCloudInit,
+  isDiskKey,
+  markUnused,
+  parseDisk,
+  volumeOf,
+  withCurrentSize,
+} from '../world/guestDisks.ts';
 import { fieldBackedKeys, setFieldBackedKey } from '../world/guestLifecycle.ts';
 import type { SimGuest } from '../world/model.ts';
 import { plugError } from '../world/startError.ts';
@@ -51,7 +59,8 @@ export function applyChange(
     const stored = toStoredSettings(context, guest, node, nowMs, settings);
     const rejected = rejectedSetting(context, guest, node, stored);
     if (rejected !== null && guest.type === 'lxc') throw rejected.error;
-    for (const key of change.deletions) if (!staysPending(before, key, null)) applyDeletion(guest, key);
+    for (const key of change.deletions)
+      if (!staysPending(before, key, null)) applyDeletion(context, guest, node, key);
     for (const [key, value] of stored)
       if (key !== rejected?.key) applySetting(guest, key, value, staysPending(before, key, value));
     if (rejected !== null) throw rejected.error;
@@ -112,12 +121,15 @@ function stageDeletion(
     );
 }
 
-function applyDeletion(guest: SimGuest, key: string): void {
+function applyDeletion({ view }: WriteContext, guest: SimGuest, node: string, key: string): void {
   const value = guest.config.get(key);
   if (value === undefined) return;
   guest.pending.delete(key);
   guest.config.delete(key);
-  if (isDiskKey(guest.type, key)) markUnused(guest.type, guest.config, value);
+  if (!isDiskKey(guest.type, key)) return;
+  markUnused(guest.type, guest.config, value);
+  const volume = view.cluster.volumes.find(node, volumeOf(guest.type, value));
+  if (volume !== undefined && isCloudInit(volume.volid)) view.cluster.volumes.free(volume);
 }
 
 /** Protection covers a container's mount points too. */

@@ -5,6 +5,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { driveRemoval } from '../guest/cloudInitDrive.ts';
 import { importedImage } from '../guest/devices.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
@@ -63,7 +64,7 @@ export async function sendCalls(
       );
     const call =
       replacement ||
-      (planned.completes !== undefined || (creationResult === null && updateResult === null)
+      (creationResult === null && updateResult === null
         ? planned
         : await forCurrentGuest(api, diff, planned));
     if (call === null) continue;
@@ -123,6 +124,8 @@ async function forCurrentGuest(
   diff: ParsedDiff,
   planned: PreparedCall,
 ): Promise<PreparedCall | ChangeResult | null> {
+  const isDriveRemoval = planned.completes === 'cloudInitDrive';
+  if (planned.completes !== undefined && !isDriveRemoval) return planned;
   const keys = changedKeysOf(planned);
   const isResize = planned.path.endsWith('/resize');
   const isImport = desiredDisks(diff.kind, diff.payload).some(
@@ -131,6 +134,7 @@ async function forCurrentGuest(
   if (isResize && !isImport) return planned;
   try {
     const state = await readGuestState(api, diff.payload.node, diff.kind, diff.payload.vmid);
+    if (isDriveRemoval) return driveRemoval(diff, String(planned.params.delete), state);
     const changes = guestChanges(diff, state.next);
     // Only the settings that the plan showed are sent.
     const params = Object.fromEntries(Object.entries(changes.params).filter(([key]) => keys.includes(key)));

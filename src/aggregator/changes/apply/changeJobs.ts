@@ -1,3 +1,4 @@
+import { hasCloudInitDrive } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { mayHaveStartedTask } from '../../../pve/writeOutcome.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
@@ -81,16 +82,28 @@ export function settingsJob(
   };
 }
 
-/** Verifies the password or the conversion of a new guest. The key alone proves neither: a clone inherits a password, and the disks are converted last. */
+/** Says how to make up for a step that only a creation makes. */
+export function completionAdvice(
+  { kind, payload: { vmid } }: ParsedDiff,
+  step: NonNullable<PreparedCall['completes']>,
+): string {
+  if (step === 'template')
+    return setupMessages.notConverted({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' });
+  return step === 'cipassword' ? setupMessages.loginNotSet({ vmid }) : setupMessages.driveNotMoved({ vmid });
+}
+
+/** Verifies the password, the removed drive or the conversion of a new guest. The key alone is no proof: a clone inherits a password, and the disks are converted last. */
 export function completionJob(
   api: ClusterApi,
-  { kind, payload: { node, vmid } }: ParsedDiff,
+  diff: ParsedDiff,
   key: NonNullable<PreparedCall['completes']>,
 ): TaskJob<ChangeResult> {
   const isTemplate = key === 'template';
-  const advice = isTemplate
-    ? setupMessages.notConverted({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' })
-    : setupMessages.loginNotSet({ vmid });
+  const {
+    kind,
+    payload: { node, vmid },
+  } = diff;
+  const advice = completionAdvice(diff, key);
   // Proxmox does not return the task that converts a container, so the runner searches for it. That task writes the key last.
   const isProvenByKey = isTemplate && kind === 'lxc';
   return {
@@ -99,7 +112,10 @@ export function completionJob(
       if (call.state === 'refused' || call.state === 'failed')
         return changeResult('partial', 'error', `${causeSentence(call.message)} ${advice}`);
       if (call.state !== 'ok' && !isProvenByKey) return unknownResult(causeSentence(call.message), advice);
-      if (key in (await readGuestState(api, node, kind, vmid)).next)
+      const { live, next } = await readGuestState(api, node, kind, vmid);
+      if (key === 'cloudInitDrive' && !hasCloudInitDrive(live))
+        return changeResult('all', 'success', setupMessages.driveRemoved());
+      if (key in next)
         return changeResult(
           'all',
           'success',

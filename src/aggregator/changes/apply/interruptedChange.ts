@@ -5,14 +5,13 @@ import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { formatFields } from '../guest/optionChanges.ts';
-import { setupMessages } from '../plan/setupMessages.ts';
 import { isVmidFree } from '../probe/vmidAvailability.ts';
 import type { TaskContext, TaskJob } from '../tasks/taskJob.ts';
 import type { TaskRunner } from '../tasks/taskRunner.ts';
 import { taskRunnerMessages } from '../tasks/taskRunnerMessages.ts';
 import { mergeCreationResult } from './applyCalls.ts';
 import { applyResultMessages } from './applyResultMessages.ts';
-import { creationJob, readSettings, settingsJob } from './changeJobs.ts';
+import { completionAdvice, creationJob, readSettings, settingsJob } from './changeJobs.ts';
 import { settingsResult } from './changeOutcome.ts';
 import type { RecordedChange } from './recordedChange.ts';
 
@@ -26,10 +25,7 @@ export async function interruptedChangeResult(
   const [{ diff, completions }] = args;
   const result = await verifyChange(...args);
   if (completions.length === 0) return result;
-  const params = { vmid: diff.payload.vmid, program: diff.kind === 'lxc' ? 'pct' : 'qm' };
-  const advice = completions.map((step) =>
-    step === 'template' ? setupMessages.notConverted(params) : setupMessages.loginNotSet(params),
-  );
+  const advice = completions.map((step) => completionAdvice(diff, step));
   const message = joinSentences(result.message, ...advice);
   if (result.status === 'succeeded') return changeResult('unknown', 'noReply', message, 'interrupted');
   // Otherwise, the guest with this VMID may be another one.

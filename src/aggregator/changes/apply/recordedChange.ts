@@ -17,7 +17,7 @@ const schema = z.object({
   keys: z.array(z.string()),
   /** Holds `unverifiableKeys`. The field keeps this name for compatibility with stored runs. */
   hidden: z.array(z.string()),
-  completions: z.array(z.enum(['cipassword', 'template'])).default([]),
+  completions: z.array(z.enum(['cipassword', 'template', 'cloudInitDrive'])).default([]),
 });
 
 /** A change as it was recorded before it was sent to Proxmox. */

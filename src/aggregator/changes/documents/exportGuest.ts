@@ -39,8 +39,9 @@ export function exportGuest(
   const { kind } = guest;
   const visible = redactedConfig(settings) ?? {};
   const parts: Partial<GuestPayload>[] = [];
+  const isTemplate = hasExtendedOptions && settings.template === '1';
   const unmanaged = [
-    ...otherSettings(kind, settings),
+    ...otherSettings(kind, settings).filter((name) => name !== 'template' || !isTemplate),
     ...Object.keys(settings).filter((key) => busOf(key) === 'unused'),
   ];
   const add = (name: string, key: string, fields: Partial<GuestPayload> | null): void => {
@@ -73,7 +74,15 @@ export function exportGuest(
   }
   const { name, disks, nics, cloud_init: cloudInit, ...options } = mergeFields(parts);
   return {
-    fields: { name, identity: identityFieldOf(settings), ...options, disks, nics, cloud_init: cloudInit },
+    fields: {
+      name,
+      identity: identityFieldOf(settings),
+      ...(isTemplate && { make_template: true }),
+      ...options,
+      disks,
+      nics,
+      cloud_init: cloudInit,
+    },
     unmanaged: [...new Set(unmanaged)].sort(compareNatural),
   };
 }

@@ -15,6 +15,7 @@ import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
+import { withoutConversion } from '../guest/toUpdate.ts';
 import { alreadyPendingFindings, checkEffects } from '../plan/checkEffects.ts';
 import { viewableConfigFindings } from '../plan/checkSettings.ts';
 import { classifyVerdicts } from '../plan/classifyVerdicts.ts';
@@ -118,7 +119,7 @@ async function compareEntry(
     uncompared,
   } = await resolveEntry(visibleDiff, probe, context.wasDeleted);
   const problems = [
-    ...fieldFindings(requested),
+    ...fieldFindings(withoutConversion(requested, settings)),
     ...(settled === undefined && diff.op !== 'delete' ? deviceFindings(diff) : []),
   ];
   const result = settled ?? (await compare(diff, settings, probe, context));

@@ -14,8 +14,8 @@ export interface PreparedCall {
   readonly params: PveParams;
   /** The parameter that gets the entry's secret when the call is sent. Until then, it is empty. */
   readonly secretParameter?: 'password' | 'cipassword';
-  /** For a call that only ever follows a creation, the key that it adds to the configuration. */
-  readonly completes?: 'cipassword' | 'template';
+  /** For a call that only ever follows a creation, the key that it adds to the configuration, or the drive that it removes. */
+  readonly completes?: 'cipassword' | 'template' | 'cloudInitDrive';
   /** Settings to remove. They are never part of `params`. */
   readonly cleared?: readonly string[];
   /** Those of `cleared` that a container has only as pending values, which `delete` would keep. */

@@ -1,6 +1,7 @@
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { removesOwnDrive } from './cloudInitDrive.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { isRootOnlyDevice } from './hostDevices.ts';
 import { configMethod, type PreparedCall } from './preparedChange.ts';
@@ -83,6 +84,7 @@ const cloneParameters: Readonly<Record<Kind, readonly string[]>> = {
 /** The calls that only follow a creation, as method, path and parameters. */
 const completionCalls = {
   cipassword: /^PUT \/nodes\/[\w.-]+\/qemu\/\d+\/config cipassword$/,
+  cloudInitDrive: /^PUT \/nodes\/[\w.-]+\/qemu\/\d+\/config delete,digest$/,
   template: /^POST \/nodes\/[\w.-]+\/(?:qemu|lxc)\/\d+\/template $/,
 };
 
@@ -100,7 +102,7 @@ export class ForbiddenChangeError extends Error {
 /**
  * Sends a create, clone, configuration or resize call. This is the only way that an intent changes Proxmox, and only
  * the parameters listed here can pass, whatever the payload contained. `delete` is built only from {@link
- * PreparedCall.cleared}.
+ * PreparedCall.cleared}, except for the cloud-init drive of a new clone.
  *
  * Rejects with {@link ForbiddenChangeError} before anything is sent, or with the API's error.
  */
@@ -115,9 +117,11 @@ function allowedParams({
   cleared = [],
   reverted = [],
   completes,
+  existingConfig = {},
 }: PreparedCall): PveParams {
   if (completes !== undefined) {
-    if (completionCalls[completes].test(`${method} ${path} ${Object.keys(params)}`)) return params;
+    const isSafe = completes !== 'cloudInitDrive' || removesOwnDrive({ path, params, existingConfig });
+    if (isSafe && completionCalls[completes].test(`${method} ${path} ${Object.keys(params)}`)) return params;
     throw new ForbiddenChangeError(`${method} ${path}`);
   }
   const match = /^\/nodes\/[A-Za-z0-9._-]+\/(qemu|lxc)(?:\/\d+\/(clone|config|resize))?$/.exec(path);

@@ -43,17 +43,17 @@ export function toUpdate(creation: ParsedDiff, node: string, settings: GuestConf
 
 /** An entry that can create its guest must neither reset nor report what the creation adds by itself. */
 function unmanagedField({ kind, payload }: ParsedDiff): Pick<GuestPayload, 'unmanaged'> {
-  if ((payload.complete !== true && payload.baseline === undefined) || payload.identity !== undefined)
-    return {};
+  if (payload.complete !== true && payload.baseline === undefined) return {};
+  const listed = [...(payload.unmanaged ?? []), ...(payload.make_template === true ? ['template'] : [])];
+  if (payload.identity !== undefined) return listed.length === 0 ? {} : { unmanaged: listed };
   const unmanaged = guestOptions[kind].flatMap(({ isGenerated, field }) =>
     isGenerated === true ? field : [],
   );
   // Proxmox pins the machine of a Windows VM. A complete entry already accepts that.
   if (payload.complete !== true && payload.os_type?.startsWith('w')) unmanaged.push('machine');
-  if (payload.make_template === true) unmanaged.push('template');
   if (payload.password_secret !== undefined) unmanaged.push('cipassword');
   if (payload.iso !== undefined) unmanaged.push(isoDriveKey(false));
-  return { unmanaged: [...(payload.unmanaged ?? []), ...unmanaged] };
+  return { unmanaged: [...listed, ...unmanaged] };
 }
 
 function firstDiskOf(diff: ParsedDiff, sizeGib: number, settings: GuestConfigValues): DevicePayload[] {
@@ -64,4 +64,12 @@ function firstDiskOf(diff: ParsedDiff, sizeGib: number, settings: GuestConfigVal
   return [
     (sizeGibOf(parseDisk(key, settings[key] ?? '')) ?? 0) < sizeGib ? { key, size_gib: sizeGib } : { key },
   ];
+}
+
+/** Accepts `make_template` in the update of a template, because an exported entry has it. */
+export function withoutConversion(update: ParsedDiff, settings: GuestConfigValues = {}): ParsedDiff {
+  const { make_template: isTemplate, ...payload } = update.payload;
+  if (update.op !== 'update' || isTemplate !== true || settings.template !== '1') return update;
+  if (payload.complete === true) payload.unmanaged = [...(payload.unmanaged ?? []), 'template'];
+  return { ...update, payload };
 }

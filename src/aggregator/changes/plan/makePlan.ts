@@ -21,6 +21,7 @@ import { deviceFindings } from '../guest/deviceRules.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
 import { desiredName } from '../guest/optionChanges.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
+import { withoutConversion } from '../guest/toUpdate.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
 import { blocked, mostSevere } from '../preflight/findings.ts';
@@ -250,7 +251,7 @@ async function prepare(
   // No call can be prepared for an invalid device.
   if (deviceProblems.length > 0)
     return blockedChange([...earlyFindings, ...deviceProblems], 'devices', desiredName(diff), node);
-  earlyFindings.push(...fieldFindings(requested));
+  earlyFindings.push(...fieldFindings(withoutConversion(requested, entry?.settings)));
   if (configuresGuest) earlyFindings.push(...networkFindings(diff));
   const request = diff.op === 'delete' ? await context.findOpenRequest(vmid) : null;
   const prepared =

@@ -10,6 +10,7 @@ import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { ipConfigOf } from '../guest/cloudInit.ts';
+import { driveRemoval, misplacedCloudInitDrive, withoutDrive } from '../guest/cloudInitDrive.ts';
 import { removedOptions } from '../guest/deviceResets.ts';
 import { sourceOf } from '../guest/devices.ts';
 import {
@@ -47,6 +48,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
 import { readTemplate, type Template } from './readTemplate.ts';
 import { riskFindings } from './riskFindings.ts';
 import { riskMessages } from './riskMessages.ts';
+import { setupMessages } from './setupMessages.ts';
 import { diskContent } from './storageFindings.ts';
 import { addedFindings, unlistedFindings } from './unappliedFindings.ts';
 
@@ -92,7 +94,7 @@ export async function prepareClone(
   const owner = guestLabel(template);
   const predicted = predictCopy(diff, template, facts);
   if ('code' in predicted) return refusedClone(predicted);
-  const { copy, config, update } = predicted;
+  const { copy, config, update, movedDrive } = predicted;
   const state = { live: config, next: config, digest: null };
   const isLinked = payload.full_clone === false;
   const space = { kind, isLinked, probe, budgets };
@@ -146,6 +148,7 @@ export async function prepareClone(
         params,
         existingConfig: template.config,
       },
+      ...(movedDrive === undefined ? [] : [driveRemoval(update, movedDrive, state)]),
       ...updateCalls(update, checked, state),
     ],
     resolvedDiff: { ...update, op: 'create' },
@@ -164,7 +167,9 @@ export function predictCopy(
   diff: ParsedDiff,
   template: Template,
   facts: ClusterFacts,
-): { copy: CloneCopy; config: GuestConfigValues; update: ParsedDiff } | PlanFinding {
+):
+  | { copy: CloneCopy; config: GuestConfigValues; update: ParsedDiff; movedDrive: string | undefined }
+  | PlanFinding {
   const sized = withBootDisk(diff, template.config);
   if (sized === null)
     return blocked(
@@ -174,10 +179,18 @@ export function predictCopy(
     );
   const copy = planCopy(sized, template, facts);
   if ('code' in copy) return copy;
-  const [misplaced] = misplacedDiskFindings(sized, template, copy, facts);
-  if (misplaced !== undefined) return misplaced;
-  const config = copiedConfig(diff, template, copy);
-  return { copy, config, update: updateOfCopy(sized, copy, config) };
+  const copied = copiedConfig(diff, template, copy);
+  const update = updateOfCopy(sized, copy, copied);
+  const movedDrive = misplacedCloudInitDrive(update, copied);
+  if (movedDrive !== undefined && copied.protection === '1')
+    return blocked(
+      reasonCodes.diskMoveUnsupported,
+      setupMessages.driveProtected({ guest: guestLabel(template), key: movedDrive }),
+      'disks',
+    );
+  const kept = { ...template, config: withoutDrive(template.config, movedDrive) };
+  const [misplaced] = misplacedDiskFindings(sized, kept, copy, facts);
+  return misplaced ?? { copy, config: withoutDrive(copied, movedDrive), update, movedDrive };
 }
 
 /** Compares a clone with the fresh copy of its template. */

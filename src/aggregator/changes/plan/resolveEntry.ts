@@ -15,7 +15,7 @@ import { desiredName, formatFields } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
-import { toUpdate } from '../guest/toUpdate.ts';
+import { toUpdate, withoutConversion } from '../guest/toUpdate.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -92,7 +92,10 @@ async function matchGuest(
     // The node of an update guards a change. If nothing is left to change, the guest may have moved.
     const hasOnlyMoved = node !== guest.node && isInLine(diff, state.next);
     return {
-      diff: hasOnlyMoved ? { ...diff, payload: { ...diff.payload, node: guest.node } } : diff,
+      diff: withoutConversion(
+        hasOnlyMoved ? { ...diff, payload: { ...diff.payload, node: guest.node } } : diff,
+        state.next,
+      ),
       settings: state.next,
     };
   } catch (error) {

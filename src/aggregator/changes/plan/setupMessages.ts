@@ -39,6 +39,11 @@ export const setupMessages = defineMessages('documentSetup', {
   defaultNesting:
     'Without "nesting", the services of a recent systemd can fail, as in Debian 13. Set it to true, or to false if the system does not need it.',
   defaultTpm: 'Without "version", the TPM has version 1.2, but Windows 11 needs 2.0. Set it to v2.0.',
+  driveRemoved: "Removed the copy of the template's cloud-init drive.",
+  driveNotMoved:
+    'VM {vmid} may still have its cloud-init drive where its template has it. If so, remove that drive in Proxmox. Then apply the entry with "op: ensure".',
+  driveProtected:
+    'The template {guest} has its cloud-init drive on {key}. The clone inherits its protection, so the drive cannot be moved. Omit the drive, or turn off the protection of the template.',
   poolLabel: 'pool {name}',
   fileLabel: 'file {file}',
   parentMissing: 'The pool {parent} does not exist. List it before this pool.',

@@ -67,7 +67,11 @@ export function uncomparedNames(
   settings: GuestConfigValues,
 ): string[] {
   const { complete, unmanaged = [], reset = [] } = update.payload;
-  const listed = new Set([...listedSettings(update), ...reset]);
+  const listed = new Set([
+    ...listedSettings(update),
+    ...reset,
+    ...(entry.payload.make_template === true ? ['template'] : []),
+  ]);
   const omitted = configSettings(update.kind, settings).filter(
     ({ name, parent = '' }) =>
       !listed.has(name) && name !== 'template' && !isNicKey(parent) && !isDiskKey(update.kind, parent),
