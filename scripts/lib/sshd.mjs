@@ -1,4 +1,4 @@
-// Installs the OpenSSH server against which hardware discovery is tested.
+// Installs the OpenSSH server against which hardware discovery and the SSH terminal are tested.
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { cacheDir, messageOf, SetupError } from './base.mjs';

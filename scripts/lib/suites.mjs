@@ -13,7 +13,7 @@ export const suiteComponents = {
   smoke: ['editor-host', 'browser'],
   host: ['editor-host', 'browser'],
   oldest: ['editor-host-oldest', 'browser'],
-  e2e: ['editor-host', 'browser'],
+  e2e: ['editor-host', 'browser', 'sshd'],
   netbox: process.env.PROXBOX_TEST_NETBOX ? [] : ['postgres', 'netbox'],
   pve: [],
 };

@@ -15,7 +15,7 @@ import path from 'node:path';
 import { freePort, startOwned, waitUntil } from '../../../scripts/lib/processes.ts';
 import { findSshd } from '../../../scripts/lib/sshd.mjs';
 
-/** An OpenSSH server on loopback with one user. A script returns predefined output for each command. */
+/** An OpenSSH server on loopback with one user. A script returns predefined output for each command, and a login gets a shell. */
 export interface SshServer {
   readonly port: number;
   readonly username: string;
@@ -74,7 +74,7 @@ export async function startSshServer(): Promise<SshServer> {
   writeFileSync(file('commands'), '');
   writeFileSync(
     file('dispatch'),
-    `echo "$SSH_ORIGINAL_COMMAND" >> commands\nexec cat "answers/$(echo "$SSH_ORIGINAL_COMMAND" | tr / _)"\n`,
+    `echo "\${SSH_ORIGINAL_COMMAND:-login}" >> commands\n[ -n "$SSH_ORIGINAL_COMMAND" ] || exec sh\nexec cat "answers/$(echo "$SSH_ORIGINAL_COMMAND" | tr / _)"\n`,
   );
   const settings = [
     `ListenAddress 127.0.0.1:${port}`,
