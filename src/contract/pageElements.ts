@@ -91,6 +91,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
       'bootOrder',
       'newDisk',
       'newNetwork',
+      'cloudInit',
+      'devices',
     ]),
     ids: z.array(z.string().max(400)).min(1).max(1_000),
     disk: z.string().max(16).optional(),

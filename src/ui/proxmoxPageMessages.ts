@@ -17,5 +17,6 @@ export const proxmoxPageMessages = defineMessages('proxmoxPage', {
   backupFiles: 'Backups',
   isoImages: 'ISO images',
   containerTemplates: 'Container templates',
+  mappings: 'Resource mappings',
   updates: 'Updates',
 });

@@ -21,6 +21,7 @@ const tabs = {
   backupFiles: { storage: 'contentBackup' },
   isoImages: { storage: 'contentIso' },
   containerTemplates: { storage: 'contentVztmpl' },
+  mappings: { root: 'resources' },
   updates: { node: 'apt' },
 } as const;
 

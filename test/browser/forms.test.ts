@@ -6,10 +6,12 @@ import { operations } from '../../src/contract/operate/operations.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import type { FormKind } from '../../src/ui/forms/formRequest.ts';
+import { sshMessages } from '../../src/ui/ssh/sshMessages.ts';
 import { webMessages } from '../../src/web/webMessages.ts';
 import { eventually } from '../service/harness.ts';
 import { enableWrites } from '../service/intentHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { publicKey } from '../support/publicKey.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { choose, devices, runFromMenu, type Site, screenFaults, startSite } from './consoleHarness.ts';
 
@@ -69,6 +71,38 @@ describe('the forms of the browser console', () => {
       }
       assert.deepEqual(faults, []);
     }).timeout(300_000);
+
+  for (const colorScheme of ['light', 'dark'] as const)
+    it(`edit cloud-init and a mapped device, and return to the guest, in the ${colorScheme} theme`, async () => {
+      const { config } = world('lab').guests.get(110) ?? assert.fail();
+      config.set('ide2', 'local-zfs:vm-110-cloudinit,media=cdrom');
+      world('lab').deviceMappings.set(`${colorScheme}-stick`, {
+        kind: 'usb',
+        nodes: ['pve1', 'pve2', 'pve3'],
+      });
+      const page = await site.visitAs('administrator', 'plan?id=form:hardware/guest:server.lab/110', {
+        colorScheme,
+        viewport: { width: 1280, height: 1500 },
+      });
+      await page.locator('[id="field-cloud_init.user"]').fill(colorScheme);
+      await page.locator('[id="field-cloud_init.ssh_keys"]').fill(`${publicKey}-${colorScheme}`);
+      await page.locator('#field-newDevice').selectOption(`usb/${colorScheme}-stick`);
+      await page
+        .locator('.form-plan-content:not(.stale)')
+        .getByText(`${colorScheme}-stick`)
+        .first()
+        .waitFor();
+      const faults = await screenFaults(page, `${colorScheme}-cloud-init`);
+      await page.locator('.form-submit').click();
+      await page.waitForURL(/guest\?/);
+      await page.setViewportSize(devices.desktop.viewport);
+      await page.locator('main').getByText(`${colorScheme}-stick`).first().waitFor();
+      faults.push(...(await screenFaults(page, `${colorScheme}-after-edit`)));
+      await runFromMenu(page, 'Copy SSH Command');
+      await page.getByText(sshMessages.enterOther()).waitFor();
+      faults.push(...(await screenFaults(page, `${colorScheme}-ssh`)));
+      assert.deepEqual([config.get('ciuser'), faults], [colorScheme, []]);
+    }).timeout(120_000);
 
   it('offer a retention for a new job when they are opened by their URL', async () => {
     const page = await site.visitAs('administrator', 'plan?id=form:backup-job/cluster:server.prod');

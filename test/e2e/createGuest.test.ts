@@ -1,8 +1,10 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
+import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
+import { formMessages } from '../../src/ui/forms/formMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { hasSavedTab } from './support/savedTabs.ts';
@@ -46,5 +48,28 @@ describe('the form of Create VM', function () {
     await workbench.saveForReview('create-vm');
     await frame.getByRole('button', { name: creationMessages.vmTitle() }).click();
     await workbench.waitForNotification(messagePattern(creationMessages.created));
+  });
+
+  it("closes the form after an edit, and shows the guest's page", async () => {
+    await workbench.runCommand('Proxbox: Edit Cloud-Init…');
+    await workbench.choose(/debian-12-template/, 'cluster:lab debian-12-template');
+    const subject = formatGuestLabel({ kind: 'qemu', vmid: 900, name: 'debian-12-template' });
+    const tab = workbench.page.locator('.tab.active');
+    const frame = await workbench.webviewFrame(
+      `${editMessages.hardwareTitle()}: ${formMessages.onCluster({ subject, cluster: 'lab' })}`,
+    );
+    await frame.locator('[id="field-cloud_init.user"]').fill('edited-user');
+    await frame.locator('.form-plan-content:not(.stale)').getByText('edited-user').first().waitFor();
+    await frame.locator('#field-newDevice').scrollIntoViewIfNeeded();
+    await workbench.saveForReview('edit-guest-dark');
+    await workbench.setTheme('light');
+    await workbench.saveForReview('edit-guest-light');
+    const formTab = await tab.getAttribute('data-resource-name');
+    await frame.locator('.form-submit').click();
+    await workbench.waitForNotification(messagePattern(editMessages.edited));
+    await workbench.page.locator(`.tab[data-resource-name="${formTab}"]`).waitFor({ state: 'detached' });
+    await tab.filter({ hasText: 'debian-12-template' }).waitFor();
+    await (await workbench.webviewFrame(subject)).getByText('edited-user').first().waitFor();
+    await workbench.saveForReview('after-edit');
   });
 });

@@ -12,7 +12,7 @@ import { enableWrites, type IntentServiceOptions, people, startIntentService } f
 export type Entry = Record<string, unknown>;
 export type Documents = Awaited<ReturnType<typeof startDocuments>>;
 
-const viewerKey = 'viewer'.repeat(8);
+export const viewerKey = 'viewer'.repeat(8);
 
 export async function startDocuments(options: IntentServiceOptions = {}) {
   const apiKeys = [

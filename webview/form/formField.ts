@@ -71,7 +71,7 @@ function renderText(
   };
   const onBlur = ({ target }: Event): void => void (target !== null && editing.delete(target));
   if (control === 'lines')
-    return html`<textarea id=${id} rows="2" maxlength=${maxFieldLength} spellcheck="false" placeholder=${placeholder ?? nothing}
+    return html`<textarea id=${id} rows=${value.length > 80 ? 5 : 2} maxlength=${maxFieldLength} spellcheck="false" placeholder=${placeholder ?? nothing}
       aria-invalid=${isInvalid} aria-describedby=${`${id}-notes`} ${ref(update)} @input=${onInput} @blur=${onBlur}></textarea>`;
   // A value such as "512 MiB" has its own unit.
   const suffix =

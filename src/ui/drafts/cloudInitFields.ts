@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { formatPropertyString, parsePropertyString } from '../../base/propertyString.ts';
+import { maxFieldLength } from '../../contract/fieldLength.ts';
 import type { GuestSettings } from '../../contract/intent/guidedChanges.ts';
 import { type GuestOption, guestOptions } from '../../contract/intent/options/guestOptions.ts';
 import type { OptionValue } from '../../contract/intent/options/optionCodecs.ts';
@@ -47,10 +48,13 @@ function keysField(
   return fields.changedText<string[] | null>(field, {
     label,
     control: 'lines',
-    hint: messages.keysHint(),
+    width: 'full',
+    hint: keys.join('\n').length < maxFieldLength ? messages.keysHint() : messages.keysTooLong(),
     initial: keys.join('\n'),
     placeholder: creationMessages.none(),
     parse(text) {
+      // The page cuts off a longer text.
+      if (text.length >= maxFieldLength) return { error: messages.keysTooLong() };
       const value = text.split('\n').flatMap((line) => line.trim() || []);
       if (value.length === 0) return { value: null };
       return schema.safeParse(value).success ? { value } : { error: draftMessages.invalidKey() };
@@ -75,7 +79,7 @@ const families = [
     version: 6,
     ip: 'ip6',
     gw: 'gw6',
-    example: 'auto, dhcp, 2001:db8::10/64',
+    example: 'auto, 2001:db8::10/64',
     parseIp: parserOf(z.union([z.enum(['auto', 'dhcp']), z.cidrv6()]), messages.invalidIpv6Address()),
     parseGw: parserOf(z.ipv6(), messages.invalidIpv6Gateway()),
   },

@@ -18,6 +18,8 @@ export const guestEdits = {
   bootOrder: { command: 'proxbox.guest.editBootOrder', title: messages.bootOrderTitle() },
   newDisk: { command: 'proxbox.guest.addDisk', title: messages.newDiskTitle() },
   newNetwork: { command: 'proxbox.guest.addNetworkDevice', title: messages.newNetworkTitle() },
+  cloudInit: { command: 'proxbox.guest.editCloudInit', title: messages.cloudInitTitle() },
+  devices: { command: 'proxbox.guest.editDevices', title: messages.devicesTitle() },
 } as const satisfies Record<EditableSetting, { readonly command: string; readonly title: string }>;
 
 /** Returns the button that edits a setting of guests. Only tags can be edited on several guests at once. */

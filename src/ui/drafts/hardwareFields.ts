@@ -2,6 +2,7 @@ import { cdMedium } from '../../base/cdDrive.ts';
 import { parseDisk } from '../../base/guestDisk.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
+import type { FormField } from '../../contract/form.ts';
 import { type DevicePayload, maxDiskGib } from '../../contract/intent/guestPayload.ts';
 import type {
   CreationSources,
@@ -32,6 +33,7 @@ export interface HardwareChoices {
   readonly resources: NodeResources;
   /** The ISO images that the node can read. */
   readonly images: CreationSources;
+  readonly mappingsLink?: FormField['link'];
 }
 
 /** A device to add or change. */
@@ -84,7 +86,7 @@ export function hardwareFields(fields: FormFields, base: HardwareChoices): Hardw
       ? { drives: [], nics: [], bootOrder: undefined }
       : deviceFields(fields, { ...base, hardware });
   const cloudInit = cloudInitFields(fields, settings);
-  const mapped = mappedDeviceFields(fields, settings, base.resources.mappings);
+  const mapped = mappedDeviceFields(fields, settings, base.resources.mappings, base.mappingsLink);
   fields.section(messages.advanced());
   const isAdvanced =
     settings.options !== undefined &&

@@ -1,5 +1,6 @@
 import { formatPropertyString, parsePropertyString } from '../../base/propertyString.ts';
 import { plainText } from '../../base/text.ts';
+import type { FormField } from '../../contract/form.ts';
 import type { GuestSettings, NodeResources } from '../../contract/intent/guidedChanges.ts';
 import { type GuestOption, guestOptions } from '../../contract/intent/options/guestOptions.ts';
 import type { FormFields } from '../forms/formFields.ts';
@@ -12,6 +13,9 @@ import { nameOptions } from './sourceOptions.ts';
 
 type Mappings = NonNullable<NodeResources['mappings']>;
 
+/** No mapping can have this name. */
+const removal = '(remove)';
+
 /** The field that adds a device. */
 export const newDeviceField = 'newDevice';
 
@@ -20,6 +24,7 @@ export function mappedDeviceFields(
   fields: FormFields,
   { options = {} }: GuestSettings,
   mappings: Mappings = {},
+  link?: FormField['link'],
 ): OptionEdits {
   const slots = guestOptions.qemu.filter(({ field, mapping }) => mapping !== undefined && field in options);
   const edits: Record<string, string | null> = {};
@@ -33,7 +38,7 @@ export function mappedDeviceFields(
     const value = chosen && withSwitches(fields, slot, chosen, isQ35);
     if (value !== undefined && value !== current) edits[slot.field] = value;
   }
-  const added = addedDeviceField(fields, free, mappings);
+  const added = addedDeviceField(fields, free, mappings, link);
   if (added !== undefined)
     edits[added.slot.field] = withSwitches(
       fields,
@@ -77,14 +82,19 @@ function existingDeviceField(
     initial,
     options: [
       ...nameOptions([initial, ...namesFor(slot, mappings)]),
-      { value: '', label: messages.removeDevice() },
+      { value: removal, label: messages.removeDevice() },
     ],
   });
   if (name === undefined || name === initial) return current;
-  return name === '' ? null : withMapping(slot, current, name);
+  return name === removal ? null : withMapping(slot, current, name);
 }
 
-function addedDeviceField(fields: FormFields, free: readonly GuestOption[], mappings: Mappings) {
+function addedDeviceField(
+  fields: FormFields,
+  free: readonly GuestOption[],
+  mappings: Mappings,
+  link: FormField['link'],
+) {
   const choices = free
     .filter((slot, index) => slot.mapping?.type !== free[index - 1]?.mapping?.type)
     .flatMap((slot) =>
@@ -94,6 +104,8 @@ function addedDeviceField(fields: FormFields, free: readonly GuestOption[], mapp
   const isListed = 'usb' in mappings && 'pci' in mappings;
   const chosen = fields.select(newDeviceField, {
     label: messages.addDevice(),
+    width: 'full',
+    link,
     options: [
       { value: '', label: creationMessages.none() },
       ...choices.map(({ slot, name, value }) => ({

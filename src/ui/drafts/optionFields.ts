@@ -35,7 +35,8 @@ export function optionField(
   current: string | number | boolean | null,
 ): OptionValue | null | undefined {
   const { field, schema } = option;
-  const hint = option.description.replaceAll('`', '');
+  // The labels of the other sections say as much as their descriptions.
+  const hint = option.formSection === undefined ? option.description.replaceAll('`', '') : undefined;
   const initial = String(current ?? '');
   if (schema instanceof z.ZodBoolean)
     return typeof current === 'boolean'

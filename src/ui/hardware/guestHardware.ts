@@ -51,6 +51,8 @@ export function hardwareRows(config: Config, kind: Guest['kind']): HardwareRow[]
 
 function editFor(key: string, value: string): EditableSetting | null {
   if (key.startsWith('net')) return 'network';
+  if (/^(?:usb|hostpci|virtiofs)\d/.test(key)) return 'devices';
+  if (parseDisk(key, value).role === 'cloudInit') return 'cloudInit';
   return cdMedium(value) !== null ? 'iso' : isResizable(key, value) ? 'disk' : null;
 }
 
@@ -285,5 +287,7 @@ export function optionFacts(config: Config, kind: Guest['kind']): { label: strin
     { label: messages.protection(), value: flag('protection') },
     { label: messages.unprivileged(), value: kind === 'lxc' ? flag('unprivileged') : undefined },
     { label: messages.features(), value: config.features },
+    { label: messages.cloudInitUser(), value: config.ciuser },
+    { label: messages.cloudInitNetwork(), value: config.ipconfig0 },
   ].flatMap(({ label, value }) => (value === undefined ? [] : [{ label, value: plainText(value, 200) }]));
 }

@@ -26,6 +26,8 @@ export const hardwareMessages = defineMessages('hardware', {
   efiDisk: 'EFI disk',
   tpmState: 'TPM state',
   unusedDisk: 'Unused disk',
+  cloudInitUser: 'Cloud-init user',
+  cloudInitNetwork: 'Cloud-init network',
   cloudInitDrive: 'Cloud-init drive',
   cdDrive: 'CD/DVD drive',
   noMedia: 'Empty',

@@ -473,7 +473,7 @@ export const cloudInitRows = {
     key: 'ciuser',
     default: null,
     risks: ['login'],
-    formLabel: 'User',
+    formLabel: 'Cloud-init user',
     formSection: 'cloudInit',
   },
   ssh_keys: {
@@ -554,7 +554,7 @@ export const cloudInitRows = {
     key: 'ciupgrade',
     default: true,
     risks: [],
-    formLabel: 'Upgrade packages',
+    formLabel: 'Upgrade at first boot',
     formSection: 'cloudInit',
   },
   ...extendedCloudInitRows,

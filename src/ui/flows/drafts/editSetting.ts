@@ -31,6 +31,8 @@ const formEntries: Record<
   iso: (key = 'iso', value) => ({ focus: key, ...(value !== undefined && { presets: { [key]: value } }) }),
   network: (key = 'net0') => ({ focus: `${key}.bridge` }),
   bootOrder: () => ({ focus: 'bootOrder' }),
+  cloudInit: () => ({ focus: 'cloud_init.user', presets: { cloudInit: 'true' } }),
+  devices: (key = 'newDevice') => ({ focus: key }),
   newDisk: () => ({ focus: 'newDisk', presets: { addDisk: 'true' } }),
   newNetwork: () => ({ focus: 'newNic.bridge', presets: { addNic: 'true' } }),
 };
@@ -54,7 +56,10 @@ export async function editSetting(
       await finishEdit(context, edited, edit.fields, () => ({ summary: edit.summary }));
     return;
   }
-  if ((setting === 'iso' || setting === 'bootOrder') && context.model.guest(guestId)?.kind === 'lxc')
+  if (
+    ['iso', 'bootOrder', 'cloudInit', 'devices'].includes(setting) &&
+    context.model.guest(guestId)?.kind === 'lxc'
+  )
     throw new UserFacingError(messages.onlyForVms({ title }));
   if ((await checkEditAccess(context, guestId, messages.editHardware())) !== null)
     await context.host.form({ kind: 'hardware', subject: guestId, ...formEntries[setting](device, value) });

@@ -1,10 +1,10 @@
-import { capitalize } from '../../../base/text.ts';
 import type { CreationSources, GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import { fieldsOfOption, mergeFields } from '../../../contract/intent/options/entryFields.ts';
 import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
+import { editLines } from '../../drafts/editLines.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import {
   cdDriveKeys,
@@ -18,7 +18,8 @@ import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
 import { lines } from '../../pages/blocks.ts';
-import { settingText } from '../../plans/changesText.ts';
+import { proxmoxPageMessages } from '../../proxmoxPageMessages.ts';
+import { hasWebInterface } from '../../proxmoxUrl.ts';
 import { type EditedFields, updateEntry } from '../drafts/editedGuest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
@@ -27,7 +28,7 @@ import { returnToGuest } from './returnToGuest.ts';
 
 /** The form of the commands that edit a guest's hardware. Its subject is the guest. */
 
-export const loadHardwareForm: FormLoader = async (context, id) => {
+export const loadHardwareForm: FormLoader = async (context, id, presets) => {
   const { model } = context;
   const target = formTarget(context, id);
   const guest = model.guest(id);
@@ -42,14 +43,24 @@ export const loadHardwareForm: FormLoader = async (context, id) => {
     })),
     guest.kind === 'qemu' ? readImages(target, node) : { sources: [], problems: [] },
   ]);
-  const choices = { settings, resources, images, nodeId: model.nodeId(target.entry.id, node) };
+  const mappingsLink = hasWebInterface(model, id)
+    ? ({
+        label: proxmoxPageMessages.mappings(),
+        action: { kind: 'openInProxmox', id, page: 'mappings' },
+      } as const)
+    : undefined;
+  const choices = { settings, mappingsLink, resources, images, nodeId: model.nodeId(target.entry.id, node) };
   const { disks, hardware } = settings;
+  const keys = settings.pending?.join(', ') ?? '';
+  const notices: PlanNotice[] = keys === '' ? [] : [{ tone: 'warn', text: messages.showsPending({ keys }) }];
+  if (presets.cloudInit === 'true' && settings.has_cloud_init === false)
+    notices.push({ tone: 'neutral', text: messages.addCloudInitDrive() });
   return {
     subtitle: formMessages.onCluster({ subject: formatGuestLabel(guest), cluster: target.cluster }),
     submitLabel: messages.applyChanges(),
     fieldAliases: { disk: disks[0]?.key, iso: hardware && cdDriveKeys(hardware)[0] },
     read: (fields) => hardwareFields(fields, choices),
-    plan: (edit) => planHardware(target, guest, settings, edit),
+    plan: (edit) => planHardware(target, guest, settings, edit, notices),
   } satisfies Form<HardwareEdit>;
 };
 
@@ -72,14 +83,13 @@ async function planHardware(
   guest: Guest,
   settings: GuestSettings,
   edit: HardwareEdit,
+  notices: readonly PlanNotice[],
 ): Promise<FormPlan> {
   const { cores, memoryMib, bootOrder, disks, drives, nics } = edit;
   const devices = [...disks, ...drives, ...nics];
-  const keys = settings.pending?.join(', ') ?? '';
-  const pending: PlanNotice[] = keys === '' ? [] : [{ tone: 'warn', text: messages.showsPending({ keys }) }];
   if ((cores ?? memoryMib ?? bootOrder ?? devices[0] ?? Object.keys(edit.options)[0]) === undefined)
     return {
-      view: () => ({ blocks: [], notices: pending, hasNoChanges: true }),
+      view: () => ({ blocks: [], notices, hasNoChanges: true }),
       submit: async () => undefined,
     };
   const notes = [...new Set(devices.flatMap((device) => device.notes ?? []))];
@@ -91,9 +101,9 @@ async function planHardware(
     describe: ({ changes, findings, node }) => ({
       blocks: [
         planHeading(formatGuestLabel(guest), node),
-        ...(changes.length === 0 ? [] : [lines(changes.map((change) => capitalize(settingText(change))))]),
+        ...(changes.length === 0 ? [] : [lines(editLines(changes))]),
       ],
-      notices: [...pending, ...notes.map((text): PlanNotice => ({ tone: 'neutral', text }))],
+      notices: [...notices, ...notes.map((text): PlanNotice => ({ tone: 'neutral', text }))],
       // The label makes it clear that the change does not take effect yet.
       submitLabel: findings.some(({ code }) => code === 'saved_as_pending')
         ? (findings.filter(({ code }) => code === 'saved_as_pending').length === changes.length

@@ -1,11 +1,11 @@
-import { capitalize, joinSentences, plainText } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
 import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
+import { editLines } from '../../drafts/editLines.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import type { GuestTab } from '../../guest/guestContent.ts';
 import { tabInput } from '../../pages/blocks.ts';
-import { settingText } from '../../plans/changesText.ts';
 import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
 import type { FormTarget } from './formTarget.ts';
 import type { AppliedEntry } from './intentPlan.ts';
@@ -28,7 +28,7 @@ export async function returnToGuest(
   const text = joinSentences(
     messages.edited({
       guest: formatGuestLabel(guest),
-      changes: plainText(changes.map((change) => capitalize(settingText(change))).join('. '), 200),
+      changes: plainText(editLines(changes).join(', '), 200),
     }),
     run.results.some(({ outcome }) => outcome === 'waits_for_restart') ? messages.editedPending() : null,
     hasCloudInit ? messages.editedCloudInit() : null,
