@@ -125,6 +125,8 @@ export type SharedCommandId =
   | 'proxbox.guest.editBootOrder'
   | 'proxbox.guest.addDisk'
   | 'proxbox.guest.addNetworkDevice'
+  | 'proxbox.guest.editCloudInit'
+  | 'proxbox.guest.editDevices'
   | 'proxbox.node.maintenanceReadiness'
   | 'proxbox.node.drain'
   | 'proxbox.node.returnGuests'

@@ -174,6 +174,8 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.guest.editBootOrder': edit('bootOrder'),
   'proxbox.guest.addDisk': edit('newDisk'),
   'proxbox.guest.addNetworkDevice': edit('newNetwork'),
+  'proxbox.guest.editCloudInit': edit('cloudInit'),
+  'proxbox.guest.editDevices': edit('devices'),
 
   'proxbox.node.maintenanceReadiness': checkMaintenance,
   'proxbox.node.drain': drainNode,

@@ -101,6 +101,7 @@ export function hardwareTab(page: GuestPageModel, actions: GuestActions | null):
               [
                 ...(actions.guest.template === true ? [] : (['newDisk'] as const)),
                 'newNetwork',
+                ...(actions.guest.kind === 'qemu' ? (['devices'] as const) : []),
                 'onboot',
               ] as const
             ).map((setting) => editButton(setting, [id], actions.readOnlyReason)),

@@ -65,7 +65,6 @@ export const rowMenu: readonly MenuItem[] = [
   item('connection.test', '1_open@1', inTree(rows('connection'))),
   item('row.openConsole', '1_open@2', rows('node')),
   item('row.openConsole', '1_open@2', notTemplate),
-  item('menu.ssh', '1_open@3', rows('node|guest|ha')),
   item('cluster.openHaStatus', '1_open@2', clustered('cluster')),
   item('cluster.whatIf', '1_open@3', monitored('cluster|node|storage')),
   item('guest.export', '8_export', rows('cluster')),
@@ -113,15 +112,6 @@ export const submenus: Readonly<
       item('node.shutDown', '3_operate@2', rows('node', without('lost'), 'shut_down_node'), writes),
       item('node.wake', '3_operate@3', rows('node', having('lost'), 'wake_node'), writes),
     ],
-  },
-  ssh: {
-    label: menuMessages.ssh(),
-    items: [rows('node'), notTemplate].flatMap((selection) => [
-      item('row.openSsh', '1_ssh@1', selection),
-      item('row.openRemoteWindow', '1_ssh@2', selection),
-      item('row.copySshCommand', '1_ssh@3', selection),
-      item('row.changeSshDestination', '1_ssh@4', selection),
-    ]),
   },
   maintenance: {
     label: menuMessages.maintenance(),
@@ -239,6 +229,11 @@ export const submenus: Readonly<
   goTo: {
     label: menuMessages.goTo(),
     items: [
+      ...[rows('node'), notTemplate].flatMap((selection) =>
+        ['openSsh', 'openRemoteWindow', 'copySshCommand', 'changeSshDestination'].map((name, index) =>
+          item(`row.${name}`, `0_ssh@${index + 1}`, selection),
+        ),
+      ),
       item('showGuests', '1_pages@1', rows('cluster|node')),
       item('cluster.timeline', '1_pages@2', rows(linkableKinds)),
 

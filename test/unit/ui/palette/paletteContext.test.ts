@@ -78,7 +78,7 @@ describe('the Command Palette', () => {
     );
   });
 
-  it('lists about 50 commands for one node, and none about clusters or HA', () => {
+  it('lists about 60 commands for one node, and none about clusters or HA', () => {
     const records = {
       clusters: [buildCluster('prod', { mode: 'standalone' })],
       resources: [],
@@ -90,7 +90,7 @@ describe('the Command Palette', () => {
       'proxbox.has.aggregator': false,
     });
 
-    assert.ok(commands.length <= 58, commands.join());
+    assert.ok(commands.length <= 64, commands.join());
     assert.doesNotMatch(commands.join(), /\.ha\.|HaStatus|migrate|drain|rolling|maintenance/i);
   });
 
