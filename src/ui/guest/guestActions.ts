@@ -9,7 +9,7 @@ import { guestPageMessages as messages } from './guestPageMessages.ts';
 
 /** The operations on a guest. Each button is disabled with the reason if its operation is unavailable. */
 export interface GuestActions {
-  readonly guest: Pick<Guest, 'status' | 'template' | 'lock'>;
+  readonly guest: Pick<Guest, 'kind' | 'status' | 'template' | 'lock'>;
   /** Why the console cannot be opened; `null` if it can. */
   readonly consoleUnavailableReason: string | null;
   /** Why the server cannot make any changes; `null` if it can. Links that start a change are omitted then. */
