@@ -69,7 +69,10 @@ describe('the form of Create VM', function () {
     await workbench.waitForNotification(messagePattern(editMessages.edited));
     await workbench.page.locator(`.tab[data-resource-name="${formTab}"]`).waitFor({ state: 'detached' });
     await tab.filter({ hasText: 'debian-12-template' }).waitFor();
-    await (await workbench.webviewFrame(subject)).getByText('edited-user').first().waitFor();
+    await (await workbench.webviewFrame(formMessages.onCluster({ subject, cluster: 'lab' })))
+      .getByText('edited-user')
+      .first()
+      .waitFor();
     await workbench.saveForReview('after-edit');
   });
 });

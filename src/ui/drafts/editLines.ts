@@ -16,6 +16,8 @@ export function editLines(changes: readonly PlanChange[]): string[] {
       if (lines.length > 0) return lines;
     }
     const { formSection, formLabel: label = key } = optionsOfKey('qemu', key)[0] ?? {};
+    if (formSection === 'devices' && after === null)
+      return settingText({ ...change, key: messages.deviceLabel({ label, key }) });
     if (formSection !== 'cloudInit') return capitalize(settingText(change));
     const device = key.replace('ipconfig', 'net');
     return settingText({
