@@ -2,6 +2,7 @@ import { cdMedium } from '../../base/cdDrive.ts';
 import { parseDisk } from '../../base/guestDisk.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
+import type { FormField } from '../../contract/form.ts';
 import { type DevicePayload, maxDiskGib } from '../../contract/intent/guestPayload.ts';
 import type {
   CreationSources,
@@ -13,8 +14,10 @@ import { bootDevicePattern } from '../../contract/intent/options/valueSchemas.ts
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { FormFields, InputParser } from '../forms/formFields.ts';
 import { hardwareMessages } from '../hardware/hardwareMessages.ts';
+import { cloudInitFields } from './cloudInitFields.ts';
 import { creationMessages } from './creationMessages.ts';
 import { editMessages as messages } from './editMessages.ts';
+import { mappedDeviceFields } from './mappedDeviceFields.ts';
 import { defaultBridge, defaultDiskGib, formatOption } from './newGuest.ts';
 import { advancedOptionFields, diskSwitchFields, type OptionEdits } from './optionFields.ts';
 import { diskSize, formatGib, gibFieldText, parseCores, parseMemory, wholeNumber } from './settingInputs.ts';
@@ -30,6 +33,7 @@ export interface HardwareChoices {
   readonly resources: NodeResources;
   /** The ISO images that the node can read. */
   readonly images: CreationSources;
+  readonly mappingsLink?: FormField['link'];
 }
 
 /** A device to add or change. */
@@ -81,11 +85,13 @@ export function hardwareFields(fields: FormFields, base: HardwareChoices): Hardw
     hardware === undefined
       ? { drives: [], nics: [], bootOrder: undefined }
       : deviceFields(fields, { ...base, hardware });
+  const cloudInit = cloudInitFields(fields, settings);
+  const mapped = mappedDeviceFields(fields, settings, base.resources.mappings, base.mappingsLink);
   fields.section(messages.advanced());
   const isAdvanced =
     settings.options !== undefined &&
     fields.checkbox('advanced', { label: messages.editAdvanced(), width: 'full' });
-  const options = isAdvanced ? advancedOptionFields(fields, settings) : {};
+  const options = { ...cloudInit, ...mapped, ...(isAdvanced && advancedOptionFields(fields, settings)) };
   const editedDisks = disks.flatMap((disk) => {
     const switches = diskSwitchFields(
       fields,

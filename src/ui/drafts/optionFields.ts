@@ -20,21 +20,23 @@ export function advancedOptionFields(fields: FormFields, { kind, options = {} }:
   const edits: Record<string, OptionValue | null> = {};
   for (const option of kind === 'unknown' ? [] : guestOptions[kind]) {
     const current = options[option.field];
-    if (current === undefined || option.formLabel === undefined) continue;
+    if (current === undefined || option.formLabel === undefined || option.formSection !== undefined) continue;
     const value = optionField(fields, option, option.formLabel, current);
     if (value !== undefined && value !== current) edits[option.field] = value;
   }
   return edits;
 }
 
-function optionField(
+/** Declares the field of an option. Returns `null` to reset it, and `undefined` for an unchanged or invalid text. */
+export function optionField(
   fields: FormFields,
   option: GuestOption,
   label: string,
   current: string | number | boolean | null,
 ): OptionValue | null | undefined {
   const { field, schema } = option;
-  const hint = option.description.replaceAll('`', '');
+  // The labels of the other sections say as much as their descriptions.
+  const hint = option.formSection === undefined ? option.description.replaceAll('`', '') : undefined;
   const initial = String(current ?? '');
   if (schema instanceof z.ZodBoolean)
     return typeof current === 'boolean'

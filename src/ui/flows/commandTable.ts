@@ -43,6 +43,7 @@ import { chooseStorageToFree } from './row/chooseStorageToFree.ts';
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
+import { changeSshDestination, copySshCommand, openRemoteWindow, openSshSession } from './ssh/sshCommands.ts';
 import { showBackups, whatIfLost } from './view/backupCommands.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
@@ -115,6 +116,10 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = withCurrent
   'proxbox.cluster.setProtection': chooseProtection,
 
   'proxbox.row.openConsole': chooseConsole,
+  'proxbox.row.openSsh': openSshSession,
+  'proxbox.row.openRemoteWindow': openRemoteWindow,
+  'proxbox.row.copySshCommand': copySshCommand,
+  'proxbox.row.changeSshDestination': changeSshDestination,
   'proxbox.row.openInProxmox': openInProxmox,
   'proxbox.row.manageInProxmox': manageInProxmox,
   'proxbox.row.openInNetBox': openInNetBox,
@@ -171,6 +176,8 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = withCurrent
   'proxbox.guest.editBootOrder': edit('bootOrder'),
   'proxbox.guest.addDisk': edit('newDisk'),
   'proxbox.guest.addNetworkDevice': edit('newNetwork'),
+  'proxbox.guest.editCloudInit': edit('cloudInit'),
+  'proxbox.guest.editDevices': edit('devices'),
 
   'proxbox.node.maintenanceReadiness': checkMaintenance,
   'proxbox.node.drain': drainNode,

@@ -2,6 +2,7 @@ import { busOf, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind, GuestPayload } from '../../../contract/intent/guestPayload.ts';
+import { fieldsOfOption, mergeFields } from '../../../contract/intent/options/entryFields.ts';
 import {
   type GuestConfigValues,
   guestOptions,
@@ -12,7 +13,7 @@ import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { removedOptions } from '../guest/deviceResets.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
-import { deviceEntry, documentValue, fieldsOfOption, mergeFields } from '../guest/documentFields.ts';
+import { deviceEntry, documentValue } from '../guest/documentFields.ts';
 import { identityFieldOf } from '../guest/entryIdentity.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
 import { otherSettings } from '../guest/otherSettings.ts';
@@ -38,8 +39,9 @@ export function exportGuest(
   const { kind } = guest;
   const visible = redactedConfig(settings) ?? {};
   const parts: Partial<GuestPayload>[] = [];
+  const isTemplate = hasExtendedOptions && settings.template === '1';
   const unmanaged = [
-    ...otherSettings(kind, settings),
+    ...otherSettings(kind, settings).filter((name) => name !== 'template' || !isTemplate),
     ...Object.keys(settings).filter((key) => busOf(key) === 'unused'),
   ];
   const add = (name: string, key: string, fields: Partial<GuestPayload> | null): void => {
@@ -72,7 +74,15 @@ export function exportGuest(
   }
   const { name, disks, nics, cloud_init: cloudInit, ...options } = mergeFields(parts);
   return {
-    fields: { name, identity: identityFieldOf(settings), ...options, disks, nics, cloud_init: cloudInit },
+    fields: {
+      name,
+      identity: identityFieldOf(settings),
+      ...(isTemplate && { make_template: true }),
+      ...options,
+      disks,
+      nics,
+      cloud_init: cloudInit,
+    },
     unmanaged: [...new Set(unmanaged)].sort(compareNatural),
   };
 }

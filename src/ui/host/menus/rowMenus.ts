@@ -236,6 +236,11 @@ export const submenus: Readonly<
   goTo: {
     label: menuMessages.goTo(),
     items: [
+      ...[rows('node'), notTemplate].flatMap((selection) =>
+        ['openSsh', 'openRemoteWindow', 'copySshCommand', 'changeSshDestination'].map((name, index) =>
+          item(`row.${name}`, `0_ssh@${index + 1}`, selection),
+        ),
+      ),
       item('showGuests', '1_pages@1', rows('cluster|node')),
       item('cluster.timeline', '1_pages@2', rows(linkableKinds)),
 
