@@ -7,6 +7,7 @@ import { corruptTypes, htmlPage } from './faults/corruptResponse.ts';
 import type { Fault } from './faults/fault.ts';
 import { checkParamsWithVmid, type Params } from './parameters.ts';
 import { PveError, parameterError } from './pveError.ts';
+import { receiveUpload } from './receiveUpload.ts';
 import { isDaemonPath } from './routes/daemonPaths.ts';
 import { queryRules } from './routes/queryRules.ts';
 import type { RouteReply } from './routes/route.ts';
@@ -16,6 +17,7 @@ import { isServiceStopped } from './world/connectivity.ts';
 import type { SimNode } from './world/model.ts';
 import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
+import { uploadRoute } from './writes/upload.ts';
 import { matchWrite } from './writes/writeRoutes.ts';
 
 /** Handles the API calls to one simulated node, as pvedaemon does. */
@@ -46,6 +48,8 @@ export interface ApiCall {
   readonly target: URL;
   /** The fault that applies to this call. */
   readonly fault: Fault | null;
+  /** Restarts or stops the idle timeout of the connection, which also applies during an upload. */
+  readonly setIdle?: (isIdle: boolean) => void;
 }
 
 /** An HTTP response, before it is sent. */
@@ -78,7 +82,8 @@ export class NodeApi {
     if (fault?.kind === 'html')
       return { ...json(200, htmlPage, false), contentType: 'text/html; charset=utf-8' };
     try {
-      const body = method === 'GET' ? '' : await readBody(request);
+      const isUpload = method === 'POST' && matchWrite(method, path ?? '')?.route === uploadRoute;
+      const body = method === 'GET' || isUpload ? '' : await readBody(request);
       if (fault?.kind === '500') throw new PveError(500, 'got timeout\n');
       if (fault?.kind === '401') throw new PveError(401, 'Authentication failed!', { body: 'none' });
       if (path === null) throw new PveError(404, `no such file '${target.pathname}'`, { body: 'none' });
@@ -88,6 +93,8 @@ export class NodeApi {
         this.#services.access.authenticate(request.headers, method, this.#services.clock.now()),
         this.#services.cluster.world.guests,
       );
+      if (isUpload)
+        return json(200, { data: this.#write(identity, path, call, '', await this.#receive(call)) }, true);
       if (method !== 'GET') return json(200, { data: this.#write(identity, path, call, body) }, true);
       return this.#read(identity, path, call);
     } catch (error) {
@@ -141,8 +148,19 @@ export class NodeApi {
     return json(200, body, isProxied);
   }
 
+  #receive({ request, setIdle }: ApiCall): ReturnType<typeof receiveUpload> {
+    const freeBytes = this.node.rootBytes - this.node.usedRootBytes;
+    return receiveUpload(request, freeBytes, () => setIdle?.(true)).finally(() => setIdle?.(false));
+  }
+
   /** Performs a write and returns its `data`. */
-  #write(identity: Identity, path: string, { method, target, request }: ApiCall, body: string): unknown {
+  #write(
+    identity: Identity,
+    path: string,
+    { method, target, request }: ApiCall,
+    body: string,
+    upload?: Awaited<ReturnType<typeof receiveUpload>>,
+  ): unknown {
     const match = matchWrite(method, path);
     if (match === null) {
       if (isGuestOrHaPath(path) && !this.#view().quorate) {
@@ -153,11 +171,11 @@ export class NodeApi {
     const provided: Params =
       method === 'DELETE'
         ? Object.fromEntries(target.searchParams)
-        : readFields(request.headers['content-type'], body);
+        : (upload?.fields ?? readFields(request.headers['content-type'], body));
     const { cluster } = this.#services;
     const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
     if (isServiceStopped(view.node, 'pvedaemon')) throw connectionRefused();
-    return runWrite({ match, view, live: cluster, identity, rawParams: provided });
+    return runWrite({ match, view, live: cluster, identity, rawParams: provided, file: upload?.file });
   }
 
   #view(): ClusterView {

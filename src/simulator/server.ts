@@ -124,6 +124,7 @@ export class NodeListener {
         : createHttpsServer({ key: certificate.key, cert: certificate.cert }, handler);
     // Idle connections are closed by the simulator's own clock.
     server.keepAliveTimeout = 0;
+    server.requestTimeout = 0;
     server.on('connection', (socket: Socket) => this.#onConnection(socket));
     server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) =>
       this.#onUpgrade(request, socket, head),
@@ -187,7 +188,10 @@ export class NodeListener {
     }
     const dropsResponse = fault?.kind === 'lostReply' && method !== 'GET';
     const delayMs = latencyMs + (fault?.delayMs ?? (fault?.kind === 'slow' ? defaultSlowMs : 0));
-    void this.#api.handle({ request, method, path, target, fault }).then((reply) => {
+    const { socket } = request;
+    const setIdle = (isIdle: boolean): void =>
+      isIdle ? this.#connections.markIdle(socket) : this.#connections.markBusy(socket);
+    void this.#api.handle({ request, method, path, target, fault, setIdle }).then((reply) => {
       const waitMs =
         delayMs + reply.delayMs + (reply.status === 401 ? this.#services.unauthorizedDelayMs : 0);
       const send = (): void => {

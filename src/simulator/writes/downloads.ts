@@ -1,17 +1,13 @@
 import { createHash } from 'node:crypto';
-import { allowedValues, flag, required, text } from '../parameters.ts';
+import { flag, required, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { nodeFromPath } from '../routes/route.ts';
 import { templateCatalog } from '../world/templateCatalog.ts';
 import type { Stage } from '../world/workers.ts';
 import { requireStorage } from './diskWrites.ts';
+import { fileExtensions, fileRules, fileVolume, normalizeFilename } from './imageFiles.ts';
 import { requirePrivileges, type WriteContext, type WriteRoute } from './writeContext.ts';
 
-const extensions = {
-  import: /.\.(?:ova|qcow2|raw|vmdk)$/,
-  iso: /.\.(?:iso|img)$/i,
-  vztmpl: /.\.tar(?:\.(?:gz|xz|zst|bz2))?$/i,
-};
 const sizeBytes = 200 * 1024 ** 2;
 
 /** Downloads of images and templates. Nothing is fetched. For checksums, the content of a file is its URL. */
@@ -21,10 +17,7 @@ export const downloadRoutes: readonly WriteRoute[] = [
     template: '/nodes/{node}/storage/{storage}/download-url',
     rules: {
       url: required(text({ pattern: /^https?:\/\/.*$/ })),
-      content: required(allowedValues('iso', 'vztmpl', 'import')),
-      filename: required(text({ maxLength: 255 })),
-      checksum: text(),
-      'checksum-algorithm': allowedValues('md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'),
+      ...fileRules,
       compression: text(),
       'verify-certificates': flag,
     },
@@ -32,7 +25,7 @@ export const downloadRoutes: readonly WriteRoute[] = [
       const { url = '', content, filename = '' } = context.params;
       if (!context.hasPrivilege('/', 'Sys.Modify'))
         requirePrivileges(context, { path: '/nodes/{node}', privileges: ['Sys.AccessNetwork'] });
-      const name = filename.replace(/^.*[/\\]/, '').replace(/[^\w.-]/g, '_');
+      const name = normalizeFilename(filename);
       return startDownload(
         context,
         context.parameters.storage ?? '',
@@ -57,7 +50,7 @@ export const downloadRoutes: readonly WriteRoute[] = [
 function startDownload(
   context: WriteContext,
   storage: string,
-  content: keyof typeof extensions,
+  content: keyof typeof fileExtensions,
   filename: string,
   url: string,
 ): string {
@@ -67,7 +60,7 @@ function startDownload(
   const target = requireStorage(context, storage);
   if (!target.content.split(',').includes(content))
     throw new PveError(500, `storage '${storage}' is not configured for content-type '${content}'\n`);
-  if (!extensions[content].test(filename)) throw parameterError({ filename: 'wrong file extension' });
+  if (!fileExtensions[content].test(filename)) throw parameterError({ filename: 'wrong file extension' });
   const node = nodeFromPath(context).name;
   const volid = `${storage}:${content}/${filename}`;
   const begin: Stage['run'] = (task) => {
@@ -83,18 +76,7 @@ function startDownload(
       .digest('hex');
     if (params.checksum !== undefined && params.checksum.toLowerCase() !== actual)
       throw new Error(`checksum mismatch: got '${actual}' != expect '${params.checksum}'`);
-    volumes.add({
-      volid,
-      storage,
-      content,
-      sizeBytes,
-      node: target.shared ? '' : node,
-      format: content === 'iso' ? 'iso' : `${content === 'vztmpl' ? 't' : ''}${filename.split('.').at(-1)}`,
-      vmid: null,
-      parent: null,
-      ctime: Math.floor(nowMs / 1000),
-      allocatedBytes: sizeBytes,
-    });
+    volumes.add(fileVolume(target, node, { content, filename, sizeBytes }, nowMs));
     task.log.push(`download of '${url}' to '${volid}' finished`);
   };
   return live.workers.start(

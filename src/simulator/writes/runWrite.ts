@@ -1,6 +1,7 @@
 import type { Identity } from '../auth.ts';
 import { checkParamsWithVmid, type Params } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
+import type { ReceivedFile } from '../receiveUpload.ts';
 import type { RouteMatch } from '../routes/routeTable.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import { StorageError } from '../world/volumes.ts';
@@ -18,10 +19,11 @@ export interface WriteCall {
   readonly identity: Identity;
   /** The form or query parameters, before validation. */
   readonly rawParams: Params;
+  readonly file?: ReceivedFile | undefined;
 }
 
 /** Checks privileges, validates parameters and performs the write, in the API server's order. Returns `data`. */
-export function runWrite({ match, view, live, identity, rawParams }: WriteCall): unknown {
+export function runWrite({ match, view, live, identity, rawParams, file }: WriteCall): unknown {
   const { route, parameters } = match;
   live.writes.fire({
     method: route.method,
@@ -38,6 +40,7 @@ export function runWrite({ match, view, live, identity, rawParams }: WriteCall):
     hasPrivilege: identity.hasPrivilege,
     live,
     user: identity.user,
+    file,
     params: rawParams,
   };
   const rejection = live.workers.faults.take('refuse', '', ...affectedVmids(parameters, rawParams));

@@ -1,5 +1,6 @@
 import type { Params, Rules } from '../parameters.ts';
 import { PveError } from '../pveError.ts';
+import type { ReceivedFile } from '../receiveUpload.ts';
 import type { RouteContext } from '../routes/route.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
@@ -13,6 +14,7 @@ export interface WriteContext extends RouteContext {
   readonly live: LiveCluster;
   /** The form or query parameters, validated against the route's rules. */
   readonly params: Params;
+  readonly file?: ReceivedFile | undefined;
 }
 
 /** A route that changes the cluster. */

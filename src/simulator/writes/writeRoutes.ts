@@ -27,6 +27,7 @@ import { startServiceRoutes } from './startService.ts';
 import { stopTaskRoute } from './stopTask.ts';
 import { storageFileRoutes } from './storageFiles.ts';
 import { configRoutes } from './updateConfig.ts';
+import { uploadRoute } from './upload.ts';
 import type { WriteRoute } from './writeContext.ts';
 
 /** The table of POST, PUT and DELETE routes of the simulated Proxmox API. */
@@ -47,6 +48,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...moveDiskRoutes,
   ...storageFileRoutes,
   ...downloadRoutes,
+  uploadRoute,
   ...nodePowerRoutes,
   ...startServiceRoutes,
   ...replicationJobRoutes,
