@@ -164,6 +164,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     checkLosses: async (key, get) => (await lostGuestFinder).check(key, get),
     createSurveyor: (key) => new OwnerSurvey(() => lostGuestFinder.then(() => copySources.apiOf(key)), clock),
     thresholds: config.thresholds,
+    uploadedBytes: () => writeServices?.intent.uploads.totalBytes ?? 0,
     cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1_000;

@@ -22,6 +22,7 @@ import { registerRollingRoutes } from './serve/routes/rollingRoutes.ts';
 import { registerRunRoutes } from './serve/routes/runRoutes.ts';
 import { registerSettingsRoutes } from './serve/routes/settingsRoutes.ts';
 import { registerIntentionallyOffRoutes, registerSilenceRoutes } from './serve/routes/silenceRoutes.ts';
+import { registerUploadRoutes } from './serve/routes/uploadRoutes.ts';
 import type { RunEventStreams } from './serve/stream/runEventStreams.ts';
 
 /** Registers the routes that change Proxmox, the settings or the suppression of alarms. They need a store. */
@@ -57,6 +58,7 @@ export function registerWriteRoutes(
   });
   if (plugin != null) registerPageRoutes(registrar, { plugin, intent, actorOf });
   registerRunRoutes(registrar, { intent, streams, actorOf });
+  registerUploadRoutes(registrar, { intent, actorOf });
   registerApprovalRoutes(registrar, { intent, pluginDeletions: plugin?.deletions, actorOf, attempts });
   if (options.rolling != null)
     registerRollingRoutes(registrar, {

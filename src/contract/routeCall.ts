@@ -14,6 +14,8 @@ export interface CallOptions<Called extends AnyRoute> {
   /** Undefined and empty values are omitted. */
   readonly query?: z.input<Called['query']>;
   readonly body?: DeepReadonly<z.input<NonNullable<Called['body']>>>;
+  /** The body of a route with `isFilePart`. */
+  readonly bytes?: Uint8Array<ArrayBuffer>;
   readonly timeoutMs?: number;
 }
 

@@ -48,6 +48,8 @@ export interface Route<
   readonly query: Query;
   /** A strict JSON schema. A route without one ignores the body. */
   readonly body?: Body;
+  /** Set if the body is a part of a file, as raw bytes. A file has thousands, so they do not count toward the rate limit. */
+  readonly isFilePart?: boolean;
   /** Maximum body size, in bytes. The default is enough for a form but not for a document. */
   readonly maxBodyBytes?: number;
   /**

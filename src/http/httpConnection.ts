@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { Dispatcher } from 'undici';
 import requestStream from 'undici/lib/api/api-request.js';
@@ -40,7 +41,7 @@ export interface RawRequest {
   /** Includes the query string. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body?: string;
+  readonly body?: string | Uint8Array | Readable | undefined;
   /** Time limit for connecting and receiving the whole response, in milliseconds. */
   readonly timeoutMs: number;
   /** Replaces the connection's size limit for the response. */

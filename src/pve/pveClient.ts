@@ -17,6 +17,7 @@ import {
   parseConsoleTicket,
 } from './pveConsole.ts';
 import { pveMessages } from './pveMessages.ts';
+import { PveUpload, type PveUploads, type UploadConnection, type UploadTarget } from './pveUpload.ts';
 
 /** The Proxmox VE API client, with token and ticket authentication. */
 
@@ -75,7 +76,7 @@ export interface PveDeleteClient {
 }
 
 /** All operations on one Proxmox endpoint. */
-export interface PveEndpoint extends PveWriter, PveDeleteClient, PveConsoles {}
+export interface PveEndpoint extends PveWriter, PveDeleteClient, PveConsoles, PveUploads {}
 
 const apiBase = '/api2/json';
 
@@ -100,6 +101,8 @@ interface CallOptions {
 
 /** Proxmox allocates, formats and hot-plugs a device before it replies to a `PUT`. */
 const deviceTimeoutFactor = 12;
+
+const uploadTimeoutMs = 48 * 3_600_000;
 
 interface Ticket {
   readonly value: string;
@@ -161,6 +164,25 @@ export class PveClient implements PveEndpoint {
     const { origin, trust } = this.#options;
     const headers = await this.#authHeaders('GET');
     return connectToConsole(request, consoleTicket, { origin, trust, headers, endpoint: this.endpoint });
+  }
+
+  async openUpload(target: UploadTarget): Promise<PveUpload> {
+    const { origin, trust, clock } = this.#options;
+    // Proxmox checks a ticket again at the end of the transfer, so it needs its whole lifetime.
+    this.#ticket = null;
+    const authHeaders = await this.#authHeaders('POST');
+    const http = new HttpConnection({ origin, trust, maxSockets: 1, maxBodyBytes });
+    const post: UploadConnection['post'] = async (path, headers, body) =>
+      this.#parseData(
+        await http.request({
+          method: 'POST',
+          path: `${apiBase}${path}`,
+          headers: { ...authHeaders, ...headers },
+          body,
+          timeoutMs: uploadTimeoutMs,
+        }),
+      );
+    return new PveUpload(target, { endpoint: this.endpoint, post, dispose: () => http.dispose() }, clock);
   }
 
   dispose(): void {
@@ -370,6 +392,7 @@ export function toReadOnlyEndpoint(reader: PveReader): PveEndpoint {
     write: refuse,
     [sendDestroy]: refuse,
     openConsole: refuse,
+    openUpload: refuse,
     dispose: () => reader.dispose(),
   };
 }

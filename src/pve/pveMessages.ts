@@ -12,4 +12,5 @@ export const pveMessages = defineMessages('pve', {
   consoleTicketRejected: 'the console ticket was rejected',
   consoleClosedEarly: 'the console connection closed before it was established',
   unreadableRuleConflict: 'conflict details could not be parsed',
+  uploadEnded: 'The server responded before the file was complete.',
 });

@@ -15,7 +15,9 @@ const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/\/execute$/, ['approver', ...operators]],
   [/deletion-requests\/volumes$/, ['storage_manager']],
   [/deletion-requests\/retention$/, ['job_manager']],
-  [/ \/consoles|storage-commands$/, operators],
+  [/ \/consoles|storage-commands$| \/uploads$/, operators],
+  // These routes find only the caller's own uploads.
+  [/ \/uploads\//, roles],
   [
     /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate|retention)\/preview)$/,
     roles,

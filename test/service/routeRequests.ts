@@ -20,7 +20,7 @@ export interface Operation {
   readonly security: readonly unknown[];
   readonly parameters: readonly { readonly name: string; readonly in: string; readonly required: boolean }[];
   readonly requestBody?: {
-    readonly content: { 'application/json': { schema: BodySchema } };
+    readonly content: { 'application/json'?: { schema: BodySchema } };
   };
 }
 
@@ -61,6 +61,10 @@ const commonInputs = (path: string, target: Inputs, guest: TargetGuest): Inputs 
   preview_id: anyUuid,
   step: 'update',
   console_id: anyUuid,
+  upload_id: anyUuid,
+  filename: 'absent.iso',
+  size_bytes: 1,
+  offset: 0,
   server: 'pbs',
   backupServer: 'pbs',
   backup: 'local:backup/any',
@@ -89,7 +93,7 @@ export function requestFor(
   const queryNames = operation.parameters
     .filter(({ name, required, in: place }) => place === 'query' && (required || name === selector))
     .map(({ name }) => name);
-  const declared = operation.requestBody?.content['application/json'].schema;
+  const declared = operation.requestBody?.content['application/json']?.schema;
   const schema = declared?.oneOf?.[0] ?? declared;
   const fields = Object.keys(schema?.properties ?? {}).filter(
     (name) =>

@@ -56,7 +56,7 @@ describeOnEngines('task actors', (stores) => {
       upid: upidOf(type),
       vmid: 105,
       startMs: nowMs,
-      isConsole: type === 'vncproxy',
+      isOnlyJournaled: type === 'vncproxy',
     }));
     const actors = await taskActors.find('prod', tasks);
     assert.deepEqual(

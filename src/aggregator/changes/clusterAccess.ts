@@ -4,7 +4,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterReplication } from '../../contract/model/storage/replicationJob.ts';
 import type { GuestConditions } from '../../domain/states/guestConditions.ts';
 import type { ActiveMigration } from '../../ha/prediction/checkOutage.ts';
-import type { PveDeleteClient, PveParams } from '../../pve/pveClient.ts';
+import type { PveDeleteClient, PveEndpoint, PveParams } from '../../pve/pveClient.ts';
 import type { SavedCluster, VanishedGuests } from '../collect/backups/backupInventory.ts';
 import type { StoredEvidence } from '../collect/backups/storedEvidence.ts';
 import type { StartMonitor } from '../collect/startMonitor.ts';
@@ -67,6 +67,8 @@ export interface ClusterApi {
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
   /** Like `get`, for a request whose failure says nothing about the endpoint, such as one for Ceph. Default: `get`. */
   getWithoutFailover?(path: string, timeoutMs?: number): Promise<unknown>;
+  /** Returns the endpoint that receives the files for a node. It never fails over. */
+  uploadEndpoint?(node: string): Pick<PveEndpoint, 'get' | 'openUpload'>;
   /** Reports the status that a guest has at the end of an operation, which the cluster's list shows only later. */
   confirmStatus?(vmid: number, status: string): void;
   /** Returns the MAC addresses of the aggregator's machine, which may be a guest of this cluster. */

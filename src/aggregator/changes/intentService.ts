@@ -32,6 +32,7 @@ import { readTaskLog } from './readTaskLog.ts';
 import { RunEngine } from './runs/runEngine.ts';
 import { type ClusterSelector, selectCluster } from './selectCluster.ts';
 import { TaskRunner } from './tasks/taskRunner.ts';
+import { UploadService } from './uploads/uploadService.ts';
 
 /** Wires together the services that change Proxmox. */
 
@@ -73,6 +74,7 @@ export class IntentService {
   readonly approvals: ApprovalService;
   readonly approvers: ApproverCheck;
   readonly executor: RequestExecutor;
+  readonly uploads: UploadService;
   readonly cleanup: CleanupScheduler;
   readonly store: IntentStore;
   readonly settings: ReadIntentSettings;
@@ -147,6 +149,7 @@ export class IntentService {
       hasAnyPermission: options.hasAnyPermission,
       leaseMs: executionLeaseMs,
     });
+    this.uploads = new UploadService({ ...shared, ...tasks, leases: store.leases });
     this.cleanup = new CleanupScheduler({
       store,
       journal,
@@ -274,7 +277,7 @@ export class IntentService {
   /** Stops starting new work, and resolves when the work in progress has stopped. */
   async dispose(): Promise<void> {
     this.cleanup.dispose();
-    await Promise.all([this.runs.dispose(), this.executor.dispose()]);
+    await Promise.all([this.runs.dispose(), this.executor.dispose(), this.uploads.dispose()]);
     await this.cleanup.waitUntilSettled();
     this.#runChanged.dispose();
   }

@@ -21,6 +21,9 @@ export interface EntryResult {
 /** Extracts the run that an entry belongs to, or `null`. */
 const runSchema = z.object({ run_uuid: z.string().nullable().catch(null) }).catch({ run_uuid: null });
 
+/** Extracts the lease that an upload holds while it runs. */
+const uploadSchema = z.object({ lease: z.string() }).catch({ lease: '' });
+
 const notPerformedResult: EntryResult = {
   result: 'failed',
   message: changeServiceMessages.orphanedEntryNotPerformed(),
@@ -37,13 +40,15 @@ const unknownResult: EntryResult = {
 /**
  * Derives the result of an orphaned entry from the store. Returns `null` while the action is in progress, because its
  * owner will complete the entry. For actions that change only the store, the store is conclusive. Apart from tag
- * changes, no call is sent to Proxmox until its run item or request references the entry, so an unreferenced entry
+ * changes and uploads, no call is sent to Proxmox until its run item or request references the entry, so an unreferenced entry
  * means that nothing was sent.
  */
 export async function orphanedEntryResult(entry: AuditRow, store: IntentStore): Promise<EntryResult | null> {
   const { entry_id: id, action, details_json: details } = entry;
   const { run_uuid: runUuid } = runSchema.parse(JSON.parse(details));
   if (/^(key|settings)_/.test(action)) return notPerformedResult;
+  if (action === 'upload')
+    return (await store.leases.isHeld(uploadSchema.parse(JSON.parse(details)).lease)) ? null : unknownResult;
   if (action === 'intent_run_cancel')
     return runUuid !== null && (await store.runs.find(runUuid))?.run.cancel_requested === 1
       ? succeededResult

@@ -39,6 +39,7 @@ export interface FleetCollectorOptions extends PollingOptions {
   readonly readers: readonly PveClusterReader[];
   /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
   readonly cpuTimeMs?: AdaptivePollIntervalOptions['cpuTimeMs'];
+  readonly uploadedBytes?: AdaptivePollIntervalOptions['uploadedBytes'];
 }
 
 /** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
@@ -95,6 +96,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     clock,
     intervalMs: options.pollIntervalMs,
     cpuTimeMs: options.cpuTimeMs ?? null,
+    uploadedBytes: options.uploadedBytes,
     isLargeFleet,
   });
 

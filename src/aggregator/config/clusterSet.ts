@@ -143,6 +143,7 @@ export class ClusterSet {
       users,
       api: {
         ...endpoints.changeClient,
+        uploadEndpoint: (node) => endpoints.uploadEndpoint(node),
         onlyMyGuests,
         localMacAddresses: async () => readLocalMacAddresses(),
         readBackedUpVmids: (locations) => backedUpVmids.read(locations),

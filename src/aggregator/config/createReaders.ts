@@ -16,6 +16,7 @@ import {
   sendDestroy,
 } from '../../pve/pveClient.ts';
 import type { ConsoleOptions, PveConsole } from '../../pve/pveConsole.ts';
+import type { PveUpload, UploadTarget } from '../../pve/pveUpload.ts';
 import type { BackupServerAccess } from '../collect/backupServers/serverState.ts';
 import { collectMessages } from '../collect/collectMessages.ts';
 import { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
@@ -132,6 +133,10 @@ class LazyEndpoint implements PveEndpoint {
 
   openConsole(request: ConsoleOptions): Promise<PveConsole> {
     return this.#use((client) => client.openConsole(request));
+  }
+
+  openUpload(target: UploadTarget): Promise<PveUpload> {
+    return this.#use((client) => client.openUpload(target));
   }
 
   #use<T>(call: (client: PveEndpoint) => Promise<T>): Promise<T> {

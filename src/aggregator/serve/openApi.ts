@@ -100,6 +100,12 @@ function toOperation(route: AnyRoute): JsonSchema {
             content: { 'application/json': { schema: toSchema(route.body, 'input') } },
           },
         }),
+    ...(route.isFilePart && {
+      requestBody: {
+        required: true,
+        content: { 'application/octet-stream': { schema: { type: 'string', format: 'binary' } } },
+      },
+    }),
     responses: {
       ...Object.fromEntries(
         (route.statuses ?? [200]).map((status) => [status, successResponse(status, route)]),

@@ -195,12 +195,13 @@ export class RouteRegistrar {
       config: {
         isPublic: route.isPublic,
         isReadOnly: route.isReadOnly === true,
+        isFilePart: route.isFilePart === true,
         acceptsBearerToken: route.acceptsBearerToken === true,
         scope: route.scope ?? 'fleet',
         permission: route.permission === undefined ? 'view' : route.permission,
       },
       bodyLimit:
-        route.body === undefined ? ignoredBodyLimitBytes : (route.maxBodyBytes ?? defaultBodyLimitBytes),
+        route.maxBodyBytes ?? (route.body === undefined ? ignoredBodyLimitBytes : defaultBodyLimitBytes),
       handler: async (request, reply) => respond(route, request, reply, await handle(request, reply)),
     });
   }

@@ -26,7 +26,7 @@ export const downloadMessages = defineMessages('download', {
   fileExists: '{volume} already exists. Choose another file name or storage.',
   inProgress: '{node} is already downloading {filename}. Wait for that task to end.',
   plainTarUnsupported:
-    '{node} runs Proxmox VE 8, which does not accept an uncompressed .tar template. Download a compressed one.',
+    '{node} runs Proxmox VE 8, which does not accept an uncompressed .tar template. Use a compressed one.',
   urlNotStored: 'The run was interrupted, and download links are not stored. Start the download again.',
   downloaded: 'Downloaded {filename} to {storage}.',
 });
@@ -51,4 +51,11 @@ export const preconditionMessages = defineMessages('precondition', {
     '{guest} is in the HA error state. Fix the cause, then run Recover or ask an administrator to do so.',
   guestLocked:
     '{guest} is locked ({lock}). Wait for the lock to be released, or unlock the guest in Proxmox.',
+});
+
+/** Validation errors of uploads. */
+export const uploadValidationMessages = defineMessages('uploadValidation', {
+  invalidName:
+    'Use a name of up to 200 letters, digits, periods, hyphens and underscores that ends with .iso, .img, .tar.gz, .tar.xz, .tar.zst, .qcow2, .raw, .vmdk or .ova.',
+  empty: 'The file is empty. Choose another file.',
 });

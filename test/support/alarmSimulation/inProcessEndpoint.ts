@@ -41,6 +41,10 @@ export class InProcessEndpoint implements PveEndpoint {
     return this.#call(method, path, params);
   }
 
+  openUpload(): Promise<never> {
+    return Promise.reject(new Error('uploads need a socket'));
+  }
+
   openConsole(): Promise<never> {
     return Promise.reject(new Error('consoles need sockets'));
   }

@@ -183,6 +183,16 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
   }
 
   /**
+   * Returns one fixed endpoint for an upload, because the space is checked on the node behind it. The target's own address
+   * saves a copy between nodes. Throws `HttpFailure` if the address belongs to another cluster.
+   */
+  uploadEndpoint(node: string): Pick<PveEndpoint, 'get' | 'openUpload'> {
+    const { config, wrongClusterError } = this.#workingAddressOf(node) ?? this.#preferred;
+    if (wrongClusterError !== null) throw wrongClusterError;
+    return config.reader;
+  }
+
+  /**
    * Probes the other endpoints for their view of quorum. Only healthy endpoints are awaited, so a dead address does
    * not slow the round. If the preferred node has no quorum and another does, that one becomes preferred.
    */

@@ -9,6 +9,8 @@ export interface AdaptivePollIntervalOptions {
   /** Returns the total CPU time of this process. If `null`, the interval never changes. */
   readonly cpuTimeMs: (() => number) | null;
   readonly isLargeFleet?: () => boolean;
+  /** Returns the total size of the uploads that this process has passed on. */
+  readonly uploadedBytes?: (() => number) | undefined;
 }
 
 /** The share of time that polling may use. The rest is reserved for requests. */
@@ -37,6 +39,7 @@ export class AdaptivePollInterval {
   #sampledAtMs: number;
   #cpuTimeMs: number;
   #load = 0;
+  #uploadedBytes = 0;
 
   constructor(options: AdaptivePollIntervalOptions) {
     this.#options = options;
@@ -61,10 +64,16 @@ export class AdaptivePollInterval {
     const elapsedMs = clock.monotonicMs() - this.#sampledAtMs;
     if (elapsedMs < Math.min(this.#intervalMs, maxSampleMs)) return;
     const currentCpuTimeMs = cpuTimeMs();
-    this.#load = (currentCpuTimeMs - this.#cpuTimeMs) / elapsedMs;
-    const workMs = this.#load * this.#intervalMs;
+    const load = (currentCpuTimeMs - this.#cpuTimeMs) / elapsedMs;
+    const uploadedBytes = this.#options.uploadedBytes?.() ?? 0;
+    // A fast upload uses all the time that polling leaves, so it would lengthen the interval to its maximum.
+    const isUploading = uploadedBytes > this.#uploadedBytes;
+    this.#uploadedBytes = uploadedBytes;
     this.#sampledAtMs += elapsedMs;
     this.#cpuTimeMs = currentCpuTimeMs;
+    if (isUploading && load > this.#load) return;
+    this.#load = load;
+    const workMs = load * this.#intervalMs;
     const intervalFor = (timeFraction: number): number => Math.ceil(workMs / timeFraction / 1_000) * 1_000;
     const neededMs = Math.max(
       intervalFor(maxPollingShare),

@@ -69,7 +69,7 @@ export class AccessCheck {
     const address = addressOf(request);
     const client = clientGroup(address);
     const identity = key === null ? null : await this.#keys.verify(key, !isReadOnly(request));
-    this.#count(client, identity);
+    this.#count(request, identity);
     if (identity !== null) {
       this.#lockout.recordSuccess(client);
       return identity;
@@ -103,7 +103,7 @@ export class AccessCheck {
       token === undefined ? null : await this.#verifier.verify(token, kind, !isReadOnly(request));
     if (verdict === 'unconfirmed')
       throw ReplyError.rejection(503, 'session_unconfirmed', sessionMessages.unconfirmed());
-    this.#count(clientGroup(addressOf(request)), verdict);
+    this.#count(request, verdict);
     if (verdict !== null) return verdict;
     throw ReplyError.rejection(
       401,
@@ -112,7 +112,9 @@ export class AccessCheck {
     );
   }
 
-  #count(client: string, identity: KeyIdentity | null): void {
+  #count(request: FastifyRequest, identity: KeyIdentity | null): void {
+    if (identity !== null && request.routeOptions.config.isFilePart === true) return;
+    const client = clientGroup(addressOf(request));
     const waitSeconds = this.#rateLimit.take(identity === null ? client : `${identity.id} ${client}`);
     if (waitSeconds === null) return;
     throw ReplyError.detail(429, `Rate limit exceeded. Try again in ${waitSeconds} s.`, {

@@ -13,6 +13,7 @@ declare module 'fastify' {
     /** True for routes that require no API key. */
     isPublic?: boolean;
     isReadOnly?: boolean;
+    isFilePart?: boolean;
     acceptsBearerToken?: boolean;
     /** The required permission, or `null` if any valid key is accepted. */
     permission?: Permission | null;

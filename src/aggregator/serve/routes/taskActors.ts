@@ -18,7 +18,8 @@ const timeoutMs = 2_000;
 /** Keeps a query below the parameter limit of the databases. */
 const batchSize = 500;
 
-const consoleTaskTypes: ReadonlySet<string> = new Set(['vncproxy', 'vncshell', 'termproxy']);
+/** The tasks of consoles and uploads, which belong to no run. */
+const journaledTaskTypes: ReadonlySet<string> = new Set(['vncproxy', 'vncshell', 'termproxy', 'imgcopy']);
 
 /** @param repository `null` without a store. */
 export function createTaskActorLookup(repository: TaskActorRepository | null, clock: Clock): AddTaskActors {
@@ -27,7 +28,12 @@ export function createTaskActorLookup(repository: TaskActorRepository | null, cl
     const references = tasks.map(({ upid, type, startSeconds }) => {
       const { id } = parseUpid(upid);
       const vmid = /^\d{1,9}$/.test(id) ? Number(id) : null;
-      return { upid, vmid, startMs: (startSeconds ?? 0) * 1000, isConsole: consoleTaskTypes.has(type) };
+      return {
+        upid,
+        vmid,
+        startMs: (startSeconds ?? 0) * 1000,
+        isOnlyJournaled: journaledTaskTypes.has(type),
+      };
     });
     const actors = new Map<string, string>();
     const search = async (): Promise<void> => {

@@ -9,7 +9,7 @@ export interface TaskReference {
   readonly vmid: number | null;
   /** The start time, by the node's clock. */
   readonly startMs: number;
-  readonly isConsole: boolean;
+  readonly isOnlyJournaled: boolean;
 }
 
 export type TaskActorRepository = ReturnType<typeof taskActorRepository>;
@@ -24,10 +24,10 @@ const maxRows = 2_000;
 /** Creates the repository that finds the user who started a task. Only a recorded UPID counts as a match. */
 export function taskActorRepository(db: Database) {
   return {
-    /** Returns the actor by UPID, for the tasks that a run, an approval request or a console started. */
+    /** Returns the actor by UPID, for the tasks that a run, an approval request, a console or an upload started. */
     async find(cluster: string, tasks: readonly TaskReference[]): Promise<Map<string, string>> {
       const actors = new Map<string, string>();
-      for (const search of [findStepActors, findRequestActors, findConsoleActors, findEarlierTaskActors]) {
+      for (const search of [findStepActors, findRequestActors, findJournalActors, findEarlierTaskActors]) {
         const unmatched = tasks.filter(({ upid }) => !actors.has(upid));
         if (unmatched.length === 0) break;
         for (const { upid, actor } of await search(db, cluster, unmatched))
@@ -63,23 +63,24 @@ function findRequestActors(db: Database, cluster: string, tasks: readonly TaskRe
     .execute();
 }
 
-/** Consoles are recorded only in the audit journal. */
-async function findConsoleActors(
+/** Consoles and uploads are recorded only in the audit journal. */
+async function findJournalActors(
   db: Database,
   cluster: string,
   tasks: readonly TaskReference[],
 ): Promise<Match[]> {
-  const consoles = tasks.filter(({ isConsole }) => isConsole);
-  if (consoles.length === 0) return [];
+  const journaled = tasks.filter(({ isOnlyJournaled }) => isOnlyJournaled);
+  if (journaled.length === 0) return [];
   const rows = await db
     .selectFrom('audit')
     .select(['actor', 'details_json'])
-    .where('at_ms', '>=', searchStartMs(consoles))
-    .where((eb) => eb.and({ cluster, action: 'console_open', phase: 'end' }))
+    .where('at_ms', '>=', searchStartMs(journaled))
+    .where((eb) => eb.and({ cluster, phase: 'end' }))
+    .where('action', 'in', ['console_open', 'upload'])
     .orderBy('at_ms', 'desc')
     .limit(maxRows)
     .execute();
-  return consoles.map(({ upid }) => ({
+  return journaled.map(({ upid }) => ({
     upid,
     actor: rows.find(({ details_json: json }) => json.includes(JSON.stringify(upid)))?.actor ?? null,
   }));

@@ -128,6 +128,10 @@ export class FakeProxmox implements PveEndpoint {
     return Promise.reject(new Error('the collector must not write'));
   }
 
+  openUpload(): Promise<never> {
+    return Promise.reject(new Error('uploads need a socket'));
+  }
+
   openConsole(): Promise<never> {
     return Promise.reject(new Error('the collector must not open consoles'));
   }

@@ -45,7 +45,7 @@ export function downloadOperation(name: keyof typeof downloadKinds): Operation<N
   };
 }
 
-/** Returns why a file cannot be downloaded to a storage now. Rejects with `HttpFailure`. */
+/** Returns why a file cannot be downloaded or uploaded to a storage now. Rejects with `HttpFailure`. */
 export async function targetBlocker(
   node: string,
   content: 'iso' | 'vztmpl' | 'import',
@@ -60,7 +60,7 @@ export async function targetBlocker(
       code: 'storage_unavailable',
       message: downloadMessages.storageUnsuitable({ node, storage, content }),
     };
-  if (filename.endsWith('.tar') && (await probe.isOlderThan(node, '9.0')) === true)
+  if (/\.tar$/i.test(filename) && (await probe.isOlderThan(node, '9.0')) === true)
     return { code: 'format_unsupported', message: downloadMessages.plainTarUnsupported({ node }) };
   // Proxmox looks for the file only when a download starts, so the slower of two downloads would replace the other.
   const writers = facts.nodes.filter(

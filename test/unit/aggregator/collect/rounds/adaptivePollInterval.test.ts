@@ -7,10 +7,15 @@ import { createReader, FakeProxmox } from '../harness.ts';
 
 describe('the poll interval', () => {
   /** Returns the interval after each round, given the CPU load during it. */
-  async function intervals(shares: readonly number[]): Promise<number[]> {
+  async function intervals(shares: readonly number[], uploadRounds = 0): Promise<number[]> {
     const clock = new FakeClock();
     let busyMs = 0;
-    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, cpuTimeMs: () => busyMs });
+    const interval = new AdaptivePollInterval({
+      clock,
+      intervalMs: 5_000,
+      cpuTimeMs: () => busyMs,
+      uploadedBytes: () => Math.min(seen.length + 1, uploadRounds),
+    });
     const seen: number[] = [];
     for (const share of shares) {
       const { intervalMs } = interval;
@@ -29,6 +34,10 @@ describe('the poll interval', () => {
   it('follows the load, up to one minute', async () => {
     assert.deepEqual(await intervals([1, 1, 0.66, 0.3, 0.3]), [7_500, 11_250, 13_000, 7_000, 5_000]);
     assert.equal((await intervals(Array.from({ length: 20 }, () => 1))).at(-1), 60_000);
+  });
+
+  it('ignores the load of an upload', async () => {
+    assert.deepEqual(await intervals([1, 1, 1], 2), [5_000, 5_000, 7_500]);
   });
 
   it('stays constant if the load is unknown', async () => {
