@@ -54,6 +54,7 @@ export function createApiCaller(client: () => Promise<HttpClient>, toError = toR
   const callText: ApiCaller['callText'] = async (route, options = {}) => {
     const reply = await (await client()).request({
       ...toRouteRequest(route, options),
+      ...(options.bytes && { bytes: options.bytes }),
       timeoutMs: options.timeoutMs ?? shortTimeoutMs,
     });
     if (reply.status < 200 || reply.status > 299) throw toError(reply);

@@ -33,4 +33,7 @@ export const clientMessages = defineMessages('client', {
   consoleConnectionLost: 'The connection was lost.',
   timelineOnly:
     'This server lists only states and recent tasks. Update it to see changed settings and actions.',
+  fileUnreadable: '{name} cannot be read: {reason}',
+  notAFile: 'It is not a regular file.',
+  fileChanged: 'It has changed since it was selected. Wait until it is complete, and try again.',
 });

@@ -9,8 +9,16 @@ export interface HttpRequest {
   readonly query?: Readonly<Record<string, string>>;
   /** The serialized JSON body. */
   readonly body?: string;
+  /** A binary body, instead of `body`. */
+  readonly bytes?: Uint8Array<ArrayBuffer>;
   /** The total time allowed for connecting and receiving the whole response. */
   readonly timeoutMs: number;
+}
+
+/** Returns the header that describes a request's body, if it has one. */
+export function contentTypeHeader({ body, bytes }: HttpRequest): Record<string, string> {
+  if (bytes !== undefined) return { 'content-type': 'application/octet-stream' };
+  return body === undefined ? {} : { 'content-type': 'application/json' };
 }
 
 export interface HttpReply {

@@ -10,7 +10,13 @@ import type { ProxyVariables } from '../http/proxySettings.ts';
 import { normalizeFingerprint, type TlsTrust } from '../http/tlsConnect.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';
-import type { HttpClient, HttpReply, HttpRequest, StreamHandlers } from './httpClient.ts';
+import {
+  contentTypeHeader,
+  type HttpClient,
+  type HttpReply,
+  type HttpRequest,
+  type StreamHandlers,
+} from './httpClient.ts';
 import { withDateHeader } from './retryAfter.ts';
 
 /** The network implementation of `HttpClient`. */
@@ -80,9 +86,9 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
           path: withQuery(request),
           headers: {
             [apiKeyHeader]: apiKey,
-            ...(request.body === undefined ? {} : { 'content-type': 'application/json' }),
+            ...contentTypeHeader(request),
           },
-          ...(request.body === undefined ? {} : { body: request.body }),
+          body: request.bytes ?? request.body,
           timeoutMs: request.timeoutMs,
         });
         log(`${status} ${body.length} B`);

@@ -12,8 +12,9 @@ import type { Host } from '../ui/host/host.ts';
 import { hostMessages } from '../ui/host/hostMessages.ts';
 import { UserFacingError } from '../ui/host/userFacingError.ts';
 import type { Connection } from './connection/connect.ts';
+import { openFile, pickUpload } from './dialogs/fileDialogs.ts';
 import { prompts, showSearch } from './dialogs/prompts.ts';
-import { editText, openFile, saveFile, scrolledTo, showDifference, showText } from './dialogs/textDialogs.ts';
+import { editText, saveFile, scrolledTo, showDifference, showText } from './dialogs/textDialogs.ts';
 import { toasts } from './dialogs/toasts.ts';
 import { draftStorage } from './draftStorage.ts';
 import { loadDeferredCode } from './loadDeferredCode.ts';
@@ -81,6 +82,7 @@ export function createBrowserHost(
     },
     saveFile,
     openFile,
+    pickUpload,
     form: (request) => openForm(host, request, connection.clock.now()),
     drafts: draftStorage,
     async replaceKey(id, issue) {

@@ -67,6 +67,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('export', async () => (await import('./exportCommand.ts')).exportCommand),
   entry('plan', async () => (await import('./planCommands.ts')).planCommand),
   entry('apply', async () => (await import('./planCommands.ts')).applyCommand),
+  entry('upload', async () => (await import('./uploadCommand.ts')).uploadCommand),
   entry('freeSpace', async () => (await import('./spaceCommands.ts')).freeSpaceCommand),
   entry('deleteVolumes', async () => (await import('./spaceCommands.ts')).deleteVolumesCommand),
   entry('thinBackups', async () => (await import('./spaceCommands.ts')).thinBackupsCommand),

@@ -59,6 +59,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   export: ['--cluster lab --pool shop'],
   plan: ['shop.proxbox-intent.yaml', 'shop.proxbox-intent.yaml --read-only --markdown'],
   apply: ['shop.proxbox-intent.yaml --yes --fail-on-warning'],
+  upload: ['debian-13.iso local --node pve1', 'noble.img nas --filename noble.qcow2'],
   'free-space': ['local-lvm --node pve1'],
   'delete-volumes': ['local-lvm local-lvm:vm-101-disk-1 --node pve1'],
   'thin-backups': ['nas keep-daily=7,keep-weekly=4 --dry-run'],

@@ -14,6 +14,7 @@ import type { ServerConnection } from '../serverConnection.ts';
 const commandNeeds: Readonly<Record<string, AccessNeed>> = {
   drain: 'migrate',
   return: 'migrate',
+  upload: 'download_iso',
   restore: 'restore',
   recover: 'restore',
   'test-restore': 'test_restore',

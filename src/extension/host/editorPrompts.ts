@@ -15,13 +15,23 @@ import {
   withProgressNotification,
 } from '../dialogs.ts';
 import { showMultiQuickPick, showQuickPick } from '../quickPick.ts';
+import { pickUpload } from './pickUpload.ts';
 
 const notifications = { info: showInfo, warning: showWarning, error: showError };
 
 /** The prompts of {@link Host}, as VS Code's quick picks, dialogs and notifications. */
 export const editorPrompts: Pick<
   Host,
-  'pick' | 'pickMany' | 'input' | 'confirm' | 'ask' | 'notify' | 'progress' | 'saveFile' | 'openFile'
+  | 'pick'
+  | 'pickMany'
+  | 'input'
+  | 'confirm'
+  | 'ask'
+  | 'notify'
+  | 'progress'
+  | 'saveFile'
+  | 'openFile'
+  | 'pickUpload'
 > = {
   pick: async (items, options) => showQuickPick(items.map(toQuickPickItem), options),
   pickMany: async (items, options) => showMultiQuickPick(items.map(toQuickPickItem), options),
@@ -38,6 +48,7 @@ export const editorPrompts: Pick<
       options,
     ),
   saveFile,
+  pickUpload,
   async openFile(formats) {
     const [file] =
       (await vscode.window.showOpenDialog({ filters: { [formats.join(', ')]: [...formats] } })) ?? [];

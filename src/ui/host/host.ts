@@ -1,5 +1,6 @@
 import type { Event } from '../../base/event.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
+import type { LocalFile } from '../../client/localFile.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
@@ -67,6 +68,8 @@ export interface Host {
   saveFile<Format extends string>(options: SaveFileOptions<Format>): Promise<SavedFile | undefined>;
   /** Lets the user select a file with one of these extensions, and reads it. */
   openFile(formats: readonly string[]): Promise<{ name: string; bytes: Uint8Array } | undefined>;
+  /** Returns the image or template that a command was invoked on, or lets the user select one. */
+  pickUpload(argument: unknown): Promise<LocalFile | undefined>;
   copy(text: string): Promise<void>;
   openExternal(url: string): Promise<void>;
 

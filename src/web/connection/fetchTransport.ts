@@ -3,12 +3,13 @@ import { toDisposable } from '../../base/lifecycle.ts';
 import { createUtf8Decoder } from '../../base/utf8.ts';
 import { ClientError, errorFromResponse, fleetError } from '../../client/clientError.ts';
 import { clientMessages } from '../../client/clientMessages.ts';
-import type {
-  ByteSocket,
-  HttpClient,
-  HttpReply,
-  SocketHandlers,
-  StreamHandlers,
+import {
+  type ByteSocket,
+  contentTypeHeader,
+  type HttpClient,
+  type HttpReply,
+  type SocketHandlers,
+  type StreamHandlers,
 } from '../../client/httpClient.ts';
 import { sessionRequestHeader } from '../../contract/access/signInRoutes.ts';
 import { httpMessages } from '../../http/httpMessages.ts';
@@ -67,9 +68,10 @@ export function createFetchTransport(listeners: TransportListeners = {}): HttpCl
   }
 
   return {
-    async request({ method, path, query, body, timeoutMs }) {
-      const headers: Record<string, string> =
-        body === undefined ? {} : { 'content-type': 'application/json' };
+    async request(request) {
+      const { method, path, query, timeoutMs } = request;
+      const headers = contentTypeHeader(request);
+      const body = request.bytes ?? request.body;
       try {
         return await toReply(
           await send(apiUrl(path, query), { method, headers, body, signal: AbortSignal.timeout(timeoutMs) }),

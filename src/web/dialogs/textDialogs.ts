@@ -2,7 +2,7 @@ import { diffLines } from 'diff';
 import { html } from 'lit';
 import { until } from 'lit/directives/until.js';
 import { webviewMessages } from '../../../webview/webviewMessages.ts';
-import type { EditableText, Host, SavedFile, SaveFileOptions } from '../../ui/host/host.ts';
+import type { EditableText, SavedFile, SaveFileOptions } from '../../ui/host/host.ts';
 import { webMessages } from '../webMessages.ts';
 import { button, Dialog } from './dialog.ts';
 import { withoutIcons } from './iconText.ts';
@@ -99,18 +99,4 @@ export async function saveFile<Format extends string>({
   link.click();
   setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
   return { name: choice.label };
-}
-
-/** Asks for a file, and reads it. */
-export async function openFile(formats: readonly string[]): ReturnType<Host['openFile']> {
-  const input = document.createElement('input');
-  input.type = 'file';
-  input.accept = formats.map((format) => `.${format}`).join();
-  await new Promise((resolve) => {
-    input.addEventListener('change', resolve);
-    input.addEventListener('cancel', resolve);
-    input.click();
-  });
-  const file = input.files?.[0];
-  return file && { name: file.name, bytes: new Uint8Array(await file.arrayBuffer()) };
 }

@@ -132,6 +132,7 @@ export function createScriptedHost(
     showConsole: unsupported,
     saveFile: unsupported,
     openFile: unsupported,
+    pickUpload: unsupported,
     openExternal: async (url) => void shown.urls.push(url),
     settings: {
       protection: (id) => levels.get(id) ?? null,

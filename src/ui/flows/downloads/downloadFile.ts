@@ -120,11 +120,17 @@ async function promptForUrl(
     parser(downloadInputs[content]),
   );
   if (filename === null) return null;
-  // A line of a checksum file continues with the file name.
-  const parseChecksum = optional((text) => parser(downloadInputs.checksum)(text.trim().split(/\s/)[0] ?? ''));
-  const checksum = await promptForValue(context, { title, prompt: messages.checksum() }, parseChecksum);
+  const checksum = await promptForValue(
+    context,
+    { title, prompt: messages.checksum() },
+    optional(parseChecksum),
+  );
   return checksum && { url: url.value, filename: filename.value, checksum: checksum.value };
 }
+
+/** Parses a checksum, or a line of a checksum file, which continues with the file name. */
+export const parseChecksum: InputParser<string> = (text) =>
+  parser(downloadInputs.checksum)(text.trim().split(/\s/)[0] ?? '');
 
 function parser(schema: z.ZodType<string>): InputParser<string> {
   return (text) => {
