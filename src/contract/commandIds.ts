@@ -122,6 +122,7 @@ export type SharedCommandId =
   | 'proxbox.guest.addDisk'
   | 'proxbox.guest.addNetworkDevice'
   | 'proxbox.node.maintenanceReadiness'
+  | 'proxbox.storage.upload'
   | 'proxbox.node.drain'
   | 'proxbox.node.returnGuests'
   | 'proxbox.node.enterMaintenance'

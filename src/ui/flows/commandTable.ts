@@ -41,6 +41,7 @@ import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpda
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
+import { uploadImage } from './uploads/uploadImage.ts';
 import { showBackups, whatIfLost } from './view/backupCommands.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
@@ -110,6 +111,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = {
   'proxbox.cluster.failedTasks': showFailedTasks,
   'proxbox.cluster.setProtection': chooseProtection,
 
+  'proxbox.storage.upload': uploadImage,
   'proxbox.row.openConsole': chooseConsole,
   'proxbox.row.openInProxmox': openInProxmox,
   'proxbox.row.manageInProxmox': manageInProxmox,

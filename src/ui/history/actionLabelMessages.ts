@@ -7,6 +7,7 @@ export const actionLabelMessages = defineMessages('actionLabel', {
   apply: 'Apply changes',
   operate: 'Run operations',
   console: 'Open console',
+  upload: 'Upload file',
   acknowledge: 'Acknowledge alarm',
   endAcknowledgement: 'End acknowledgment',
   changeSettings: 'Change write settings',

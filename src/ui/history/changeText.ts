@@ -108,6 +108,7 @@ const actionLabels: Readonly<Record<string, () => string>> = {
   intent_apply: labels.apply,
   operate: labels.operate,
   console_open: labels.console,
+  upload: labels.upload,
   alarm_acknowledge: labels.acknowledge,
   alarm_acknowledgement_end: labels.endAcknowledgement,
   settings_change: labels.changeSettings,

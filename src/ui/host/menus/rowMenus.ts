@@ -84,6 +84,7 @@ export const rowMenu: readonly MenuItem[] = [
   item('menu.maintenance', '3_operate@3', clustered('node')),
   item('menu.snapshots', '3_operate@3', notTemplate),
   item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
+  item('storage.upload', '3_operate@4', rows('storage'), trusted, writes),
   item('guest.restoreBackup', '3_operate@5', rows('storage'), trusted, writes),
   // On a read-only cluster, the entry that enables write access takes its place.
   item('menu.edit', '3_operate@5', guests(without('reason_writesOff'), 'reason_writesOff'), trusted, writes),
@@ -186,6 +187,7 @@ export const submenus: Readonly<
       item('guest.createContainer', '1_create@2', creationTarget),
       item('node.downloadIso', '2_download@1', downloadTarget),
       item('node.downloadTemplate', '2_download@2', downloadTarget),
+      item('storage.upload', '2_download@3', downloadTarget),
     ],
   },
   manage: {
