@@ -39,4 +39,5 @@ export const taskNameMessages = defineMessages('taskName', {
   restartService: 'Restart service',
   deleteVolume: 'Delete volume',
   download: 'Download',
+  upload: 'Upload file',
 });

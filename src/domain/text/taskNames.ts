@@ -54,6 +54,7 @@ const taskNames: Readonly<Record<string, () => string>> = {
   srvrestart: taskNameMessages.restartService,
   imgdel: taskNameMessages.deleteVolume,
   download: taskNameMessages.download,
+  imgcopy: taskNameMessages.upload,
 };
 
 /** Returns the display name of a task type, such as "Migrate" for `qmigrate`. */
