@@ -54,13 +54,14 @@ export async function uploadFile(
   let respondedAtMs = clock.monotonicMs();
   while (upload.state === 'receiving' || upload.state === 'copying') {
     onProgress(upload);
+    const wasCanceled = isCanceled();
     try {
       upload = await advance(upload);
       const factor = clock.monotonicMs() - respondedAtMs < partDurationMs ? 2 : 0.5;
       partBytes = Math.max(minPartBytes, Math.min(maxUploadPartBytes, partBytes * factor));
       respondedAtMs = clock.monotonicMs();
     } catch (error) {
-      if (!isTransient(error) || isCanceled() || clock.monotonicMs() - respondedAtMs > retryLimitMs) {
+      if (!isTransient(error) || wasCanceled || clock.monotonicMs() - respondedAtMs > retryLimitMs) {
         await call(uploadRoutes.cancel, { params }).catch(() => undefined);
         throw error;
       }

@@ -101,7 +101,7 @@ export class UploadSession implements PendingWrite {
   /** Claims the file's name and writes the journal entry. If it rejects, the session must not be used. */
   async begin(): Promise<void> {
     const { journal, actor, checksum, clock } = this.#options;
-    const { storageKey, volume, node, sizeBytes } = this.plan;
+    const { volume, node, sizeBytes } = this.plan;
     await this.#claimName();
     try {
       await journal.begin({
@@ -110,7 +110,7 @@ export class UploadSession implements PendingWrite {
         keyId: actor.keyId,
         action: 'upload',
         cluster: this.clusterKey,
-        target: `storage:${this.clusterKey}/${storageKey}`,
+        target: `node/${node}`,
         details: { volume, node, size_bytes: sizeBytes, checksum, lease: this.#lease },
       });
     } catch (error) {

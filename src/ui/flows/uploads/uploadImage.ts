@@ -46,8 +46,9 @@ export async function uploadImage(context: FlowContext, argument: unknown): Prom
   try {
     await waitForStorages(context);
     const clusterId = await pickMonitoredClusterId(context, argument, messages.selectCluster());
-    if (clusterId !== undefined)
-      await confirmAndUpload(context, { file, clusterId, filename: toUploadName(file.name), row: argument });
+    if (clusterId === undefined) return;
+    await waitForStorages(context, clusterId);
+    await confirmAndUpload(context, { file, clusterId, filename: toUploadName(file.name), row: argument });
   } finally {
     dataLease.dispose();
   }
@@ -99,7 +100,7 @@ async function confirmAndUpload(context: FlowContext, draft: Draft): Promise<voi
 }
 
 async function rename(context: FlowContext, draft: Draft, prompt: string): Promise<void> {
-  const name = await promptForValue(
+  const name = await promptForValue<string>(
     context,
     { title: messages.title(), prompt, value: draft.filename },
     (text) =>

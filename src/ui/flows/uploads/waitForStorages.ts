@@ -6,10 +6,19 @@ import { uploadPromptMessages as messages } from './uploadPromptMessages.ts';
 
 const timeoutMs = 30_000;
 
-/** Waits for the first data, because the Explorer offers the upload before any view has loaded it. @throws UserFacingError */
-export async function waitForStorages({ model, host, clock }: FlowContext): Promise<void> {
+/**
+ * Waits for the first data of one cluster, or else of any. The Explorer offers the upload before a view has loaded it.
+ *
+ * @throws UserFacingError if there is no cluster
+ */
+export async function waitForStorages(
+  { model, host, clock }: FlowContext,
+  clusterId?: string,
+): Promise<void> {
   const isLoaded = (): boolean =>
-    model.clusters().some(({ record }) => record.sections.resources.state !== 'notLoaded');
+    model
+      .clusters()
+      .some(({ id, record }) => id === (clusterId ?? id) && record.sections.resources.state !== 'notLoaded');
   if (isLoaded()) return;
   if (model.connections.length > 0) {
     const listeners = new DisposableStore();
