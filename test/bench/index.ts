@@ -44,6 +44,7 @@ const benchmarks = {
     asExtensionHost('guests', async () => (await import('./guestTableBench.ts')).measureGuestTable()),
   'event-loop': () =>
     asExtensionHost('event-loop', async () => (await import('./eventLoopBench.ts')).measureEventLoop()),
+  upload: async () => (await import('./uploadBench.ts')).measureUpload(),
   overview: async () => (await import('./overviewBench.ts')).measureOverview(),
   browser: async () => (await import('./browserBench.ts')).measureBrowserConsole(),
   activation: async () => (await import('./activationBench.ts')).measureActivation(),

@@ -172,6 +172,11 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
     sends: ['checksum', 'checksum-algorithm', 'compression', 'content', 'filename', 'url'],
     omits: ['verify-certificates'],
   },
+  // It always overwrites, and verifying a checksum would delay the copy after our last check of the name.
+  'POST /nodes/{node}/storage/{storage}/upload': {
+    sends: ['content', 'filename'],
+    omits: ['checksum', 'checksum-algorithm'],
+  },
   'POST /nodes/{node}/aplinfo': { sends: ['storage', 'template'] },
   'PUT /cluster/ceph/flags/{flag}': { sends: ['value'] },
 

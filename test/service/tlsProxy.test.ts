@@ -8,6 +8,7 @@ import { rootDir } from '../../scripts/lib/base.mjs';
 import { findProxy } from '../../scripts/lib/proxies.mjs';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
+import { maxUploadPartBytes } from '../../src/contract/operate/uploads.ts';
 import { type Certificate, createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { SocketReader } from '../support/consoles/socketReader.ts';
@@ -62,13 +63,14 @@ const proxies: Readonly<Record<string, (place: ProxySetup) => OwnedProcess>> = {
       '/etc/ssl/private/aggregator.key': path.join(folder, 'key.pem'),
       '127.0.0.1:8800': upstream,
     });
+    // It has no worker processes, which would run as a user who cannot buffer large requests in this folder.
     const file = path.join(folder, 'nginx.conf');
     const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
       (kind) => `${kind}_temp_path ${path.join(folder, kind)};`,
     );
     writeFileSync(
       file,
-      `daemon off; pid ${path.join(folder, 'pid')}; error_log stderr; events {}
+      `daemon off; master_process off; pid ${path.join(folder, 'pid')}; error_log stderr; events {}
        http { access_log off; ${temporary.join(' ')} ${server} }`,
     );
     return startOwned(programOf('nginx'), ['-p', folder, '-c', file]);
@@ -129,7 +131,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
   });
 
   for (const [program, start] of Object.entries(proxies))
-    it(`serves requests, the stream and consoles through ${program}`, async function () {
+    it(`serves requests, the stream, consoles and uploads through ${program}`, async function () {
       if (findProxy(program) === undefined) this.skip();
       const own = path.join(folder, program);
       mkdirSync(own);
@@ -148,7 +150,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
               host: '127.0.0.1',
               port,
               path: route,
-              method: body === undefined ? 'GET' : 'POST',
+              method: body === undefined ? 'GET' : Buffer.isBuffer(body) ? 'PUT' : 'POST',
               servername: name,
               ca: trusted,
               agent: false,
@@ -166,7 +168,7 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
               reply.on('end', end);
             },
           );
-          sent.on('error', reject).end(body === undefined ? undefined : JSON.stringify(body));
+          sent.on('error', reject).end(Buffer.isBuffer(body) ? body : JSON.stringify(body));
         });
       try {
         await waitUntil(`${program} to answer`, () => send('/health'), 20_000).catch((error: unknown) =>
@@ -181,6 +183,12 @@ describe('an aggregator behind a TLS proxy that is configured as in the manual',
         const socket = new WebSocket(`wss://127.0.0.1:${port}/consoles/${id}`, 'binary', options);
         await new SocketReader(socket).until('dns login: ');
         socket.close();
+        const file = { storage: 'nas', filename: `${program}.iso`, size_bytes: 5 * maxUploadPartBytes };
+        const started = await send('/uploads', { body: { cluster: 'lab', ...file } });
+        const upload = `/uploads/${JSON.parse(started.text).upload_id}`;
+        for (let offset = 0; offset < file.size_bytes; offset += maxUploadPartBytes)
+          await send(`${upload}?offset=${offset}`, { body: Buffer.alloc(maxUploadPartBytes) });
+        assert.equal(JSON.parse((await send(upload)).text).received_bytes, file.size_bytes);
       } finally {
         await proxy.stop();
       }

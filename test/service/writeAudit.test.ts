@@ -14,10 +14,11 @@ import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { writeRoutes } from '../../src/simulator/writes/writeRoutes.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
+import { patternFile, uploadTo } from '../support/uploads.ts';
 import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
-import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
+import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 import {
   applyRequest,
   approvedRequest,
@@ -61,12 +62,24 @@ class WriteExerciser {
     await this.#protection();
     await this.#drill();
     await this.#downloads();
+    await this.#upload();
     await this.#volumes();
     await this.#interruptions();
     await this.#haGroups();
     await this.#consoles();
     await this.#rollingUpdate();
     await this.#nodes();
+  }
+
+  async #upload(): Promise<void> {
+    const request = { cluster: 'lab', storage: 'local', node: 'pve1', filename: 'uploaded.iso' };
+    const { state, message } = await uploadTo(
+      this.#service.urls[0] ?? '',
+      people.mira,
+      patternFile(100),
+      request,
+    );
+    assert.equal(state, 'succeeded', String(message));
   }
 
   async #guests(): Promise<void> {

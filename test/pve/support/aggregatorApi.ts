@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import type { LocalFile } from '../../../src/client/localFile.ts';
 import { approvalRequestSchema } from '../../../src/contract/intent/approvalRequest.ts';
 import { type IntentRun, type RunItem, runSchema } from '../../../src/contract/intent/run.ts';
 import type { OperationStep } from '../../../src/contract/operate/operationRoutes.ts';
 import { toWireStep } from '../../../src/contract/operate/operationRoutes.ts';
+import type { Upload, UploadRequest } from '../../../src/contract/operate/uploads.ts';
 import { parseResponse } from '../../support/parseResponse.ts';
+import { uploadTo } from '../../support/uploads.ts';
 import type { Proxmox } from './proxmox.ts';
 
 /** The acceptance suite's client for the aggregator. */
@@ -63,6 +66,16 @@ export class AggregatorApi {
     const reply = await this.send(method, route, body, person);
     assert.ok(reply.status < 300, `${method} ${route}: ${reply.status} ${JSON.stringify(reply.body)}`);
     return reply.body;
+  }
+
+  /** Uploads a file, and returns the final state, whatever it is. */
+  upload(
+    file: LocalFile,
+    request: Omit<UploadRequest, 'cluster' | 'size_bytes'>,
+    cancelAtBytes?: number,
+  ): Promise<Upload> {
+    const { url, keys, cluster } = this.#access;
+    return uploadTo(url, keys.requester, file, { ...request, cluster }, cancelAtBytes);
   }
 
   /** Waits for a run to end. */

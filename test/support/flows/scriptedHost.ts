@@ -132,7 +132,7 @@ export function createScriptedHost(
     showConsole: unsupported,
     saveFile: unsupported,
     openFile: unsupported,
-    pickUpload: unsupported,
+    pickUpload: async () => ({ name: 'test.iso', sizeBytes: 1, read: async () => new Uint8Array(1) }),
     openExternal: async (url) => void shown.urls.push(url),
     settings: {
       protection: (id) => levels.get(id) ?? null,
