@@ -22,7 +22,7 @@ interface Operation {
   readonly security: readonly unknown[];
   readonly parameters: readonly { readonly name: string; readonly in: string; readonly required: boolean }[];
   readonly requestBody?: {
-    readonly content: { readonly 'application/json': { readonly schema: BodySchema } };
+    readonly content: { readonly 'application/json'?: { readonly schema: BodySchema } };
   };
   readonly 'x-permission'?: string;
   readonly 'x-cluster-scope': RouteScope;
@@ -69,7 +69,8 @@ export async function httpApiPage(): Promise<string[]> {
 function describeInputs({ parameters, requestBody }: Operation): string {
   const field = (name: string, isRequired: boolean): string =>
     isRequired ? `**\`${name}\`**` : `\`${name}\``;
-  const schema = requestBody?.content['application/json'].schema ?? {};
+  const format = requestBody?.content['application/json'] === undefined ? 'raw bytes' : 'JSON';
+  const schema = requestBody?.content['application/json']?.schema ?? {};
   const query = parameters
     .filter((item) => item.in === 'query')
     .map((item) => field(item.name, item.required));
@@ -80,7 +81,7 @@ function describeInputs({ parameters, requestBody }: Operation): string {
   );
   return [
     ...(query.length === 0 ? [] : [`Query: ${query.join(', ')}.`]),
-    ...(requestBody === undefined ? [] : [`Body: ${body.join('; or ') || 'JSON'}.`]),
+    ...(requestBody === undefined ? [] : [`Body: ${body.join('; or ') || format}.`]),
   ].join(' ');
 }
 
