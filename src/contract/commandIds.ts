@@ -129,6 +129,7 @@ export type SharedCommandId =
   | 'proxbox.guest.editCloudInit'
   | 'proxbox.guest.editDevices'
   | 'proxbox.node.maintenanceReadiness'
+  | 'proxbox.storage.upload'
   | 'proxbox.node.drain'
   | 'proxbox.node.returnGuests'
   | 'proxbox.node.enterMaintenance'

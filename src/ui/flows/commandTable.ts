@@ -44,6 +44,7 @@ import { compareSnapshots } from './row/compareSnapshots.ts';
 import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
 import { changeSshDestination, copySshCommand, openRemoteWindow, openSshSession } from './ssh/sshCommands.ts';
+import { uploadImage } from './uploads/uploadImage.ts';
 import { showBackups, whatIfLost } from './view/backupCommands.ts';
 import { exportGuests, showGuests } from './view/guestTableCommands.ts';
 import { exportHistory, openHistory, showFailedTasks } from './view/historyCommands.ts';
@@ -115,6 +116,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = withCurrent
   'proxbox.cluster.failedTasks': showFailedTasks,
   'proxbox.cluster.setProtection': chooseProtection,
 
+  'proxbox.storage.upload': uploadImage,
   'proxbox.row.openConsole': chooseConsole,
   'proxbox.row.openSsh': openSshSession,
   'proxbox.row.openRemoteWindow': openRemoteWindow,

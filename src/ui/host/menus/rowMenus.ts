@@ -91,6 +91,7 @@ export const rowMenu: readonly MenuItem[] = [
   item('menu.maintenance', '3_operate@3', clustered('node')),
   item('menu.snapshots', '3_operate@3', notTemplate),
   item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
+  item('storage.upload', '3_operate@4', rows('storage'), trusted, writes),
   item('guest.restoreBackup', '3_operate@5', rows('storage'), trusted, writes),
   item('storage.freeSpace', '3_operate@4', rows('storage'), trusted, writes),
   item('guest.editHardware', '1_open@3', editable, trusted, writes),
@@ -193,6 +194,7 @@ export const submenus: Readonly<
       item('guest.createContainer', '1_create@2', creationTarget),
       item('node.downloadIso', '2_download@1', downloadTarget),
       item('node.downloadTemplate', '2_download@2', downloadTarget),
+      item('storage.upload', '2_download@3', downloadTarget),
     ],
   },
   manage: {
