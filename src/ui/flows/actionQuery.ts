@@ -64,6 +64,8 @@ const searchActions: readonly SearchAction[] = [
   ),
   action(editMessages.editHardware(), 'proxbox.guest.editHardware', 'guest', 'edit'),
   action(messages.console(), 'proxbox.row.openConsole', 'console', 'console', 'shell'),
+  action(messages.ssh(), 'proxbox.row.openSsh', 'console'),
+  action(messages.upload(), 'proxbox.storage.upload', 'storage', 'upload'),
   action(messages.history(), 'proxbox.cluster.timeline', 'console', 'history', 'tasks'),
   action(messages.rollBack(), 'proxbox.guest.rollBack', 'guest'),
   action(messages.delete(), 'proxbox.guest.delete', 'guest'),

@@ -38,5 +38,5 @@ export const hostMessages = defineMessages('host', {
   tokenNotStored: 'No API token is stored for {clusters}.',
   caFileUnreadable: 'The CA file {file} could not be read.',
   connectionClosed: 'The connection is closed.',
-  turnOff: 'Mute…',
+  turnOff: 'Settings…',
 });

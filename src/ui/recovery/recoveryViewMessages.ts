@@ -9,7 +9,7 @@ export const recoveryViewMessages = defineMessages('recoveryView', {
   target: 'Recover on',
   reinstalled: '{cluster}, after its reinstallation',
   otherNodes: 'The other nodes of {cluster}',
-  drill: 'Run as a drill',
+  drill: 'Only test (drill)',
   drillHint:
     'Restores copies with a disconnected network, starts them in order, and stops them once all are up.',
   allGuests: 'All guests',

@@ -11,6 +11,8 @@ export const searchMessages = defineMessages('search', {
   addName: 'Add the name of a guest, node or storage to run this action.',
   action: '{action}: {subject}',
   console: 'Open Console',
+  ssh: 'SSH',
+  upload: 'Upload Image',
   history: 'Show History',
   rollBack: 'Roll Back',
   delete: 'Delete',

@@ -2,6 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** The labels of the submenus. */
 export const menuMessages = defineMessages('menu', {
+  ssh: 'SSH',
   power: 'Power',
   maintenance: 'Maintenance',
   snapshots: 'Snapshots',

@@ -39,6 +39,7 @@ const trusted = 'isWorkspaceTrusted';
 const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
 const linkableKinds = 'cluster|node|guest|ha';
 const notTemplate = guests(without('template'), 'snapshot');
+const sshTarget = rows('node|guest|ha', without('template'), 'snapshot');
 /** On a read-only cluster, the entry that enables write access takes the place of the edits. */
 const editable = guests(without('reason_writesOff'), 'reason_writesOff');
 const clustered = (kinds: string): Required<Rows> => rows(kinds, without('standalone'), 'standalone');
@@ -72,6 +73,7 @@ export const rowMenu: readonly MenuItem[] = [
   item('guest.open', '1_open@1', guests()),
   item('connection.test', '1_open@1', inTree(rows('connection'))),
   item('row.openConsole', '1_open@2', rows('node')),
+  item('menu.ssh', '1_open@2', sshTarget),
   item('cluster.openHaStatus', '1_open@2', clustered('cluster')),
   item('cluster.whatIf', '1_open@3', monitored('cluster|node|storage')),
   item('guest.export', '8_export', rows('cluster')),
@@ -121,6 +123,12 @@ export const submenus: Readonly<
       item('node.shutDown', '3_operate@2', rows('node', without('lost'), 'shut_down_node'), writes),
       item('node.wake', '3_operate@3', rows('node', having('lost'), 'wake_node'), writes),
     ],
+  },
+  ssh: {
+    label: menuMessages.ssh(),
+    items: ['openSsh', 'openRemoteWindow', 'copySshCommand', 'changeSshDestination'].map((name, index) =>
+      item(`row.${name}`, `1_ssh@${index + 1}`, sshTarget),
+    ),
   },
   maintenance: {
     label: menuMessages.maintenance(),
@@ -238,11 +246,6 @@ export const submenus: Readonly<
   goTo: {
     label: menuMessages.goTo(),
     items: [
-      ...[rows('node'), notTemplate].flatMap((selection) =>
-        ['openSsh', 'openRemoteWindow', 'copySshCommand', 'changeSshDestination'].map((name, index) =>
-          item(`row.${name}`, `0_ssh@${index + 1}`, selection),
-        ),
-      ),
       item('showGuests', '1_pages@1', rows('cluster|node')),
       item('cluster.timeline', '1_pages@2', rows(linkableKinds)),
 
