@@ -131,6 +131,7 @@ describe('the extension in a workbench', function () {
       'Take Snapshot…',
       'Back Up Guest…',
       'Open Guest',
+      'SSH',
       'Enable Write Access…',
       'Migrate Guest…',
       'Clone Guest…',

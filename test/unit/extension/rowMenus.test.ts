@@ -90,7 +90,7 @@ describe('generated commands and menus', () => {
     const guests = ['guest:demo.prod/103', 'ha:demo.prod/vm:101'];
     for (const id of ['cluster:demo.prod', 'node:demo.prod/pve1', 'rule:demo.prod/db-apart', ...guests]) {
       const inTree = treeContext(tree.row(id));
-      assert.ok(menuEntries('view/item/context', inTree).length <= (guests.includes(id) ? 18 : 11), id);
+      assert.ok(menuEntries('view/item/context', inTree).length <= (guests.includes(id) ? 18 : 12), id);
       // A page does not know whether a node is in maintenance, and only a page can reveal a row in the tree.
       const onPage = menuCommands('webview/context', pageContext(model, id)).filter(
         (command) => !/revealInTree|leaveMaintenance/.test(command),
