@@ -1,7 +1,7 @@
 import manifest from '../../package.json' with { type: 'json' };
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
+import { formatGuestTitle } from '../../src/ui/changes/planText.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import { formMessages } from '../../src/ui/forms/formMessages.ts';
@@ -53,7 +53,7 @@ describe('the form of Create VM', function () {
   it("closes the form after an edit, and shows the guest's page", async () => {
     await workbench.runCommand('Proxbox: Edit Cloud-Init…');
     await workbench.choose(/debian-12-template/, 'cluster:lab debian-12-template');
-    const subject = formatGuestLabel({ kind: 'qemu', vmid: 900, name: 'debian-12-template' });
+    const subject = formatGuestTitle({ kind: 'qemu', vmid: 900, name: 'debian-12-template' });
     const tab = workbench.page.locator('.tab.active');
     const frame = await workbench.webviewFrame(
       `${editMessages.hardwareTitle()}: ${formMessages.onCluster({ subject, cluster: 'lab' })}`,

@@ -87,7 +87,7 @@ describe('NetBox in a real extension host', () => {
     assert.ok(
       lab?.children.some(
         ({ label, description }) =>
-          /^VM 101 /.test(label) && description === netboxViewMessages.missingInNetBox(),
+          label.endsWith('(VM 101)') && description === netboxViewMessages.missingInNetBox(),
       ),
     );
     await vscode.commands.executeCommand('proxbox.netbox.open', server);

@@ -1,6 +1,7 @@
 import { systemClock } from '../../base/clock.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { guestLabel } from '../../contract/guestName.ts';
 import {
   backupJobPrefix,
   replicationPrefix,
@@ -125,7 +126,7 @@ function toCells(event: HistoryEntry, names: ReadonlyMap<string, string>): strin
     formatDayAndTime(atMs),
     cluster,
     whoText(event),
-    subjectText(event, (vmid) => ({ vmid, name: names.get(`${cluster}/${vmid}`) ?? null })),
+    subjectText(event, (vmid) => ({ vmid, name: names.get(`${cluster}/${vmid}`) ?? null }), guestLabel),
     changeText(event),
     isChange(event) ? changeResult(event).label : '',
   ];

@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
 import type { Block } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -22,7 +22,7 @@ export function reclaimableBlocks(
   const rows = [
     ...volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
     ...snapshots.map(({ vmid, name, created_at: createdAt }) => {
-      const guest = guestLabel(
+      const guest = guestTitle(
         model.guest(model.guestId(model.clusterIdOf(storageId) ?? '', vmid)) ?? { vmid },
       );
       return [

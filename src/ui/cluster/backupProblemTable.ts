@@ -9,7 +9,7 @@ import { backupStateMessages } from '../../domain/states/backupStateMessages.ts'
 import { nameText } from '../../domain/text/labels.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestTitle } from '../changes/planText.ts';
 import { checkAvailability } from '../operations/availability.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { guestNameCell } from '../table/guestNameCells.ts';
@@ -146,7 +146,7 @@ function problemRow(model: FleetModel, entry: ClusterEntry, problem: BackupProbl
   const subject =
     guest === undefined
       ? String(vmid ?? messages.jobOnNode({ node: nameText(node) }))
-      : formatGuestLabel(guest);
+      : formatGuestTitle(guest);
   const details = plainText(problem.details ?? '', 300);
   const guestPage: PageAction | undefined = guest === undefined ? undefined : { kind: 'open', id: guestId };
   const open: PageAction | undefined =

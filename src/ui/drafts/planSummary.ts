@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { Block, Line } from '../../contract/page.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestTitle } from '../changes/planText.ts';
 import { hardwareMessages } from '../hardware/hardwareMessages.ts';
 import { text } from '../pages/blocks.ts';
 import { planPageMessages } from '../plans/planPageMessages.ts';
@@ -65,7 +65,7 @@ export function creationSummary(placed: PlacedGuest): Block[] {
   const hasNic = template === null || firstNicOf(template).size > 0;
   return [
     planHeading(
-      formatGuestLabel({ ...guest, vmid }),
+      formatGuestTitle({ ...guest, vmid }),
       node.value,
       origin({ source: sourceOption(source).label }),
     ),

@@ -69,10 +69,11 @@ export function recordedGuest(
   return current !== undefined && (ownName(recorded) === null || name === current.name) ? current : recorded;
 }
 
-/** Formats the subject of an event: "VM 105 (db-01)", "Node pve3", "Quorum". */
+/** Formats the subject of an event: "db-01 (VM 105)", "Node pve3", "Quorum". */
 export function subjectText(
   event: Pick<HistoryEntry, 'subject' | 'kind' | 'vmid' | 'name' | 'node'> & { readonly cluster?: string },
   guestOf: RowContext['guestOf'],
+  formatGuest = guestTitle,
 ): string {
   const { subject, kind, vmid } = event;
   if (kind === 'action' && vmid === null)
@@ -85,7 +86,7 @@ export function subjectText(
   if (isChange(event) || kind === 'guest' || kind === 'service') {
     if (vmid === null)
       return plainText(kind === 'task' ? (event.node ?? commonMessages.cluster()) : subject, 80);
-    return guestTitle(recordedGuest(vmid, event.name, guestOf(vmid)));
+    return formatGuest(recordedGuest(vmid, event.name, guestOf(vmid)));
   }
   const [, prefix, name = ''] = /^(node|lrm|restart|rule|group|backup-job):(.*)$/s.exec(subject) ?? [];
   if (prefix === 'node' || prefix === 'lrm' || prefix === 'restart')

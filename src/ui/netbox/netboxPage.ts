@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { NetBoxReport } from '../../contract/netboxReport.ts';
 import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
@@ -219,7 +219,7 @@ class NetBoxPage extends BasePage implements PageController {
             ],
             rows: orphans.map((guest) => ({
               cells: [
-                guestLabel({ vmid: guest.vmid, name: guest.object }),
+                guestTitle({ vmid: guest.vmid, name: guest.object }),
                 guest.isMarked
                   ? `${netboxViewMessages.markedAsOrphaned()} ${deletionText(guest)}`
                   : plainText(guest.status, 40),

@@ -1,6 +1,6 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { type ListRow, messageRow } from '../changes/listRow.ts';
@@ -198,7 +198,7 @@ function clusterRow({ connectionId }: NetBoxSnapshot, drift: ClusterDrift, label
       leafRow(
         connectionId,
         `orphan/${netboxId}`,
-        guestLabel({ vmid, name: object }),
+        guestTitle({ vmid, name: object }),
         [isMarked ? netboxViewMessages.markedOrphan() : netboxViewMessages.deletedInProxmox()],
         'netbox+orphan',
       ),

@@ -10,7 +10,7 @@ import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { failingOutcomes } from '../../ha/prediction/failingOutcomes.ts';
 import { hasMemoryShortage } from '../../ha/prediction/memoryShortage.ts';
 import { lowMemoryWarning } from '../../ha/prediction/targetLoads.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestLabel, formatGuestTitle } from '../changes/planText.ts';
 import { linkTo, section, text } from '../pages/blocks.ts';
 import { warningNotice } from '../pages/dataNotices.ts';
 import { joinWithCommas } from '../pages/joinWithCommas.ts';
@@ -139,7 +139,7 @@ function guestsLine({ model, entry }: NodeContext, vmids: readonly number[], ton
   const links = vmids.slice(0, maxNames).map((vmid) => {
     const id = model.guestId(entry.id, vmid);
     const guest = model.guest(id);
-    return guest === undefined ? String(vmid) : linkTo(id, formatGuestLabel(guest));
+    return guest === undefined ? String(vmid) : linkTo(id, formatGuestTitle(guest));
   });
   const omittedCount = vmids.length - links.length;
   return [

@@ -5,7 +5,7 @@ import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { lastKnownState, notReportedState, stateText, withLabel } from '../../domain/states/states.ts';
 import { itemStatus, type PolledRequests } from '../changes/itemStatus.ts';
-import { formatGuestLabel, shortId } from '../changes/planText.ts';
+import { formatGuestLabel, formatGuestTitle, shortId } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import {
   isDrainIncomplete,
@@ -141,7 +141,7 @@ export function itemResult(
 export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRequests | null): PlanRow {
   return {
     index: item.index,
-    label: formatGuestLabel(item),
+    label: formatGuestTitle(item),
     sign: operationSign(item.op),
     verdict: verdictState('permitted'),
     node: item.node === null ? '' : plainText(item.node, 60),

@@ -5,7 +5,7 @@ import {
   countChanges,
   countsText,
   countVerdicts,
-  formatGuestLabel,
+  formatGuestTitle,
   haChanges,
   haConsequenceText,
   hasOnlyRemainingDrift,
@@ -155,7 +155,7 @@ function planRow(verdict: PlanVerdict, { lineOf, entries }: PlanViewInput): Plan
   ];
   return {
     index: verdict.index,
-    label: formatGuestLabel(verdict),
+    label: formatGuestTitle(verdict),
     sign: verdict.no_change && !isAlreadyRequested(verdict) ? noChangeSign : operationSign(verdict.op),
     verdict: verdictState(verdict.verdict),
     node: verdict.node === null ? '' : plainText(verdict.node, 60),

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { ListedBackup, RestorePreview } from '../../contract/operate/restore.ts';
 import { backupVerdictState } from '../../domain/states/backupStates.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestTitle } from '../changes/planText.ts';
 import { optional, parseVmid } from '../drafts/settingInputs.ts';
 import { nameOptions } from '../drafts/sourceOptions.ts';
 import type { FormFields } from '../forms/formFields.ts';
@@ -123,7 +123,7 @@ function backupLabel(backup: ListedBackup, nowMs: number): string {
   const problem = verification === 'failed' ? messages.corrupt() : backupVerdictState(backup)?.label;
   const parts = [
     backupTime(backup, nowMs),
-    backup.owner ? formatGuestLabel({ ...backup, name: backup.owner.name }) : null,
+    backup.owner ? formatGuestTitle({ ...backup, name: backup.owner.name }) : null,
     node === null ? storage : messages.storageOnNode({ storage, node }),
     sizeBytes === null ? null : formatBytes(sizeBytes),
     problem ?? (verification === 'ok' ? messages.verified() : null),

@@ -1,6 +1,6 @@
 import { formatDay, formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
+import { guestTitle, type NamedGuest } from '../../contract/guestName.ts';
 import type {
   IntentionallyOffMark,
   SharedAcknowledgement,
@@ -83,7 +83,7 @@ export function criteriaText(
 ): string {
   const parts = [
     ...(node == null ? [] : [messages.node({ name: nameText(node) })]),
-    ...(vmid == null ? [] : [guestLabel(guest ?? { vmid })]),
+    ...(vmid == null ? [] : [guestTitle(guest ?? { vmid })]),
     ...(storage == null ? [] : [messages.storage({ name: nameText(storage) })]),
     ...(backupServer === undefined ? [] : [messages.backupServer({ name: nameText(backupServer) })]),
     ...(kind == null ? [] : [kindName(kind)]),

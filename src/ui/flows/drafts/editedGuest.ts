@@ -3,7 +3,7 @@ import type { GuestSettings } from '../../../contract/intent/guidedChanges.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestLabel, formatGuestTitle } from '../../changes/planText.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -60,7 +60,7 @@ export async function beginEdit(
   if (guest === undefined || entry === undefined) return null;
   const access = await checkEditAccess(context, guestId, title);
   if (access === null) return null;
-  const promptTitle = editMessages.titleWithSubject({ title, subject: formatGuestLabel(guest) });
+  const promptTitle = editMessages.titleWithSubject({ title, subject: formatGuestTitle(guest) });
   return { guest, entry, access, title, promptTitle, settings: await readSettings(context, access, guest) };
 }
 

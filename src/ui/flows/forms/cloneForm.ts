@@ -3,7 +3,7 @@ import type { FormOption } from '../../../contract/form.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationName, operations } from '../../../contract/operate/operations.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestLabel, formatGuestTitle } from '../../changes/planText.ts';
 import { creationMessages as messages } from '../../drafts/creationMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import { firstNicOf, type Membership, membershipEntry } from '../../drafts/newGuest.ts';
@@ -50,7 +50,7 @@ export const loadCloneForm: FormLoader = async (context, id) => {
   const nic = firstNicOf(settings);
   const original = nic.get('bridge');
   return {
-    subtitle: formMessages.onCluster({ subject: formatGuestLabel(guest), cluster: target.cluster }),
+    subtitle: formMessages.onCluster({ subject: formatGuestTitle(guest), cluster: target.cluster }),
     submitLabel: operations.clone.title,
     read(fields) {
       const name =

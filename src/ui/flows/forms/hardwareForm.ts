@@ -3,7 +3,7 @@ import { fieldsOfOption, mergeFields } from '../../../contract/intent/options/en
 import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { editLines } from '../../drafts/editLines.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import {
@@ -56,7 +56,7 @@ export const loadHardwareForm: FormLoader = async (context, id, presets) => {
   if (presets.cloudInit === 'true' && settings.has_cloud_init === false)
     notices.push({ tone: 'neutral', text: messages.addCloudInitDrive() });
   return {
-    subtitle: formMessages.onCluster({ subject: formatGuestLabel(guest), cluster: target.cluster }),
+    subtitle: formMessages.onCluster({ subject: formatGuestTitle(guest), cluster: target.cluster }),
     submitLabel: messages.applyChanges(),
     fieldAliases: { disk: disks[0]?.key, iso: hardware && cdDriveKeys(hardware)[0] },
     read: (fields) => hardwareFields(fields, choices),
@@ -100,7 +100,7 @@ async function planHardware(
     reportSuccess: (result) => returnToGuest(target, guest, result),
     describe: ({ changes, findings, node }) => ({
       blocks: [
-        planHeading(formatGuestLabel(guest), node),
+        planHeading(formatGuestTitle(guest), node),
         ...(changes.length === 0 ? [] : [lines(editLines(changes))]),
       ],
       notices: [...notices, ...notes.map((text): PlanNotice => ({ tone: 'neutral', text }))],

@@ -21,11 +21,11 @@ describe('the NetBox page', () => {
   it('lists missing and changed objects, possible matches, orphans and failures', () => {
     const text = pageText(content());
     assert.ok(text.includes(`prod: ${netboxViewMessages.differences({ count: 4 })}`));
-    assert.match(text, /VM 105 \(web-1\) · memory 4096 → 8192/);
+    assert.match(text, /web-1 \(VM 105\) · memory 4096 → 8192/);
     assert.ok(text.includes(`prod/106 · ${netboxViewMessages.missingInNetBox()}`));
     const question = netboxViewMessages.matchExplanation({ name: 'prod/107', origin: 'entered by hand' });
     assert.ok(text.includes(`old-web · ${question} ${netboxViewMessages.dependentObjects({ count: 3 })}`));
-    assert.match(text, /110 \(scratch\) · active/);
+    assert.match(text, /scratch \(VMID 110\) · active/);
     assert.match(text, /disk db scsi0: size: too large/);
   });
 
