@@ -20,6 +20,7 @@ export interface SearchAction {
   /** The operation whose availability the results show. */
   readonly operation?: OperationCommand;
   readonly page?: ProxmoxPage;
+  readonly tab?: string;
 }
 
 export interface ActionQuery {
@@ -56,17 +57,31 @@ const inProxmox = (
   page,
 });
 
+/** The words for the edits that users do not call by the name of their setting alone. */
+const editAliases: Readonly<Record<string, readonly string[]>> = {
+  name: ['rename'],
+  cpu: ['cpu', 'cores'],
+  memory: ['memory', 'ram'],
+  iso: ['iso', 'mount iso', 'mount', 'eject'],
+  cloudInit: ['cloudinit', 'cloud-init'],
+  devices: ['devices', 'usb', 'pci', 'add usb'],
+};
+
 const searchActions: readonly SearchAction[] = [
   ...operationNames.flatMap(declaredActions),
   // An operation already resizes disks.
   ...Object.entries(guestEdits).flatMap(([setting, { title, command }]) =>
-    setting === 'disk' ? [] : action(title, command, 'guest', setting === 'name' ? 'rename' : setting),
+    setting === 'disk' ? [] : action(title, command, 'guest', ...(editAliases[setting] ?? [setting])),
   ),
   action(editMessages.editHardware(), 'proxbox.guest.editHardware', 'guest', 'edit'),
   action(messages.console(), 'proxbox.row.openConsole', 'console', 'console', 'shell'),
   action(messages.ssh(), 'proxbox.row.openSsh', 'console'),
   action(messages.upload(), 'proxbox.storage.upload', 'storage', 'upload'),
   action(messages.history(), 'proxbox.cluster.timeline', 'console', 'history', 'tasks'),
+  {
+    ...action(messages.systemLog(), 'proxbox.openNode', 'node', 'log', 'logs', 'syslog', 'system log'),
+    tab: 'log',
+  },
   action(messages.rollBack(), 'proxbox.guest.rollBack', 'guest'),
   action(messages.delete(), 'proxbox.guest.delete', 'guest'),
   action(messages.drain(), 'proxbox.node.drain', 'node'),
@@ -89,7 +104,15 @@ export function parseActionQuery(text: string): ActionQuery | null {
     const actions = searchActions.filter(({ title, aliases }) =>
       [title, ...aliases].some((name) => normalize(name) === typed),
     );
-    if (actions.length > 0) return { actions, target: words.slice(count).join(' ') };
+    // The command asks for its options, such as the node in "migrate web-1 to pve2".
+    if (actions.length > 0)
+      return {
+        actions,
+        target: words
+          .slice(count)
+          .join(' ')
+          .replace(/ to(?: .*)?$/i, ''),
+      };
   }
   return null;
 }

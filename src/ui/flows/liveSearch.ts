@@ -69,9 +69,9 @@ export class LiveSearch implements Disposable {
 
   /** Returns the chosen result, or `undefined` for a hint or an unavailable item, so that the user can keep typing. */
   accept(item: SearchItem | undefined): SearchHit | undefined {
-    if (this.#needsChoice && (this.#isBusy || item === undefined)) return undefined;
     const isOutdated = this.#isBusy;
     if (isOutdated) this.#runner.finish();
+    if (this.#needsChoice && (isOutdated || item === undefined)) return undefined;
     const hit = acceptedHit(isOutdated ? undefined : item, this.#result.hits);
     return hit?.isDisabled ? undefined : hit;
   }
@@ -83,7 +83,7 @@ export class LiveSearch implements Disposable {
 
   /** The picker of a command preselects nothing, so that a repeated Enter cannot act on the first guest of the list. */
   get #needsChoice(): boolean {
-    return this.#options.queryPrefix !== '' && this.#text.trim() === '';
+    return this.#result.needsChoice ?? (this.#options.queryPrefix !== '' && this.#text.trim() === '');
   }
 
   #search(onResult: (result: SearchResult) => void): void {

@@ -17,8 +17,13 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
   if (query === null || (query.target === '' && plain.total > 0)) return plain;
   // Without a name, Enter would act on whichever record is listed first.
   if (query.target === '') return { ...plain, hint: searchMessages.addName() };
-  const target = query.target.toLowerCase();
+  const target =
+    query.target
+      .toLowerCase()
+      .split(' ')
+      .find((word) => !word.includes(':')) ?? query.target;
   const exact: SearchHit[] = [];
+  const partial: SearchHit[] = [];
   const others: SearchHit[] = [];
   let hint: string | null = null;
   for (const action of query.actions) {
@@ -28,8 +33,11 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
     );
     if (result.total > 0) hint ??= result.hint;
     // The named record leads even if it is disabled. Otherwise, "start web-1" could start `web-10`.
-    for (const hit of result.hits)
-      (namesOf(model, hit.id).includes(target) ? exact : others).push(toActionHit(hit, action));
+    for (const hit of result.hits) {
+      const [name = '', vmid] = namesOf(model, hit.id);
+      const list = target === name || target === vmid ? exact : name.includes(target) ? partial : others;
+      list.push(toActionHit(hit, action));
+    }
   }
   const [verb = ''] = text.trim().toLowerCase().split(' ');
   const isNamesake = ({ label }: SearchHit): boolean =>
@@ -37,10 +45,14 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
   const hits = [
     ...plain.hits.filter(isNamesake),
     ...exact,
+    ...partial,
     ...others,
     ...plain.hits.filter((hit) => !isNamesake(hit)),
   ];
-  return hits.length === plain.hits.length ? plain : { hits, total: hits.length, hint };
+  if (hits.length === plain.hits.length) return plain;
+  // "stop pve1" also matches the guests on that node, and two clusters can have a guest of the same name.
+  const isUnambiguous = (exact.length > 0 ? exact : partial).length === 1;
+  return { hits, total: hits.length, hint, needsChoice: !isUnambiguous && !plain.hits.some(isNamesake) };
 }
 
 function namesOf(model: FleetModel, id: string): string[] {
@@ -50,12 +62,13 @@ function namesOf(model: FleetModel, id: string): string[] {
   );
 }
 
-function toActionHit(hit: SearchHit, { title, command, page }: SearchAction): SearchHit {
+function toActionHit(hit: SearchHit, { title, command, page, tab }: SearchAction): SearchHit {
   return {
     ...hit,
     id: `${command} ${hit.id}`,
     label: searchMessages.action({ action: title, subject: hit.label }),
     target: { kind: 'command', command, argument: hit.id },
     ...(page && { page }),
+    ...(tab && { tab }),
   };
 }

@@ -41,9 +41,13 @@ export interface SearchHit {
   readonly target: RowTarget<CommandId>;
   /** The page of the Proxmox web interface that the target's command opens. */
   readonly page?: string;
+  /** The tab that the target's command opens. */
+  readonly tab?: string;
 }
 
 export interface SearchResult {
+  /** Whether no hit may be preselected, because the first one could act on an unintended record. */
+  readonly needsChoice?: boolean;
   readonly hits: readonly SearchHit[];
   /** The number of matches, including those beyond the limit. */
   readonly total: number;

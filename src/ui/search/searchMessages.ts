@@ -14,6 +14,7 @@ export const searchMessages = defineMessages('search', {
   ssh: 'SSH',
   upload: 'Upload Image',
   history: 'Show History',
+  systemLog: 'Open System Log',
   rollBack: 'Roll Back',
   delete: 'Delete',
   drain: 'Drain',

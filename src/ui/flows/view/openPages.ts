@@ -122,5 +122,6 @@ export async function searchEverything(context: FlowContext): Promise<void> {
     await context.host.runCommand(
       hit.target.command,
       hit.page === undefined ? hit.target.argument : { id: hit.target.argument, page: hit.page },
+      ...(hit.tab === undefined ? [] : [hit.tab]),
     );
 }

@@ -349,11 +349,11 @@ describe('IntentSession', () => {
       page().groups[0]?.rows.map(({ label, run }) => [label, run?.state.label]),
       [
         [
-          vmLabel(140, 'web-4'),
+          'web-4 (VM 140)',
           planPageMessages.completedIn({ state: runStateMessages.completed(), duration: '9s' }),
         ],
-        [vmLabel(101, 'guest-101'), runStateMessages.running()],
-        [vmLabel(105, 'guest-105'), runStateMessages.waiting()],
+        ['guest-101 (VM 101)', runStateMessages.running()],
+        ['guest-105 (VM 105)', runStateMessages.waiting()],
       ],
     );
     assert.deepEqual([page().run?.done, page().run?.total], [1, 3]);

@@ -54,6 +54,12 @@ describe('an action in the search', () => {
     'shell pve1': 'row.openConsole pve1',
     'firewall db': 'row.openInProxmox 152 firewall',
     'updates pve1': 'row.openInProxmox pve1 updates',
+    'reboot monitor': 'guest.reboot 154',
+    'reboot cluster:prod db': 'guest.reboot 152',
+    'mount iso db': 'guest.changeIso 152',
+    'cloud-init db': 'guest.editCloudInit 152',
+    'clone db to pve2': 'guest.clone 152',
+    'log pve1': 'openNode pve1',
     'backup server': 'open 153',
   };
   for (const [text, expected] of Object.entries(cases))
@@ -65,6 +71,11 @@ describe('an action in the search', () => {
   });
 
   it('selects nothing without a name', () => assert.equal(enter('reboot '), undefined));
+
+  it('selects nothing unless the text names one record', () => {
+    for (const text of ['start prod', 'stop is:running', 'snapshot web'])
+      assert.equal(enter(text), undefined, text);
+  });
 
   it('does not fall through to a similar name if the named guest does not allow it', () => {
     assert.equal(enter('start web-1'), undefined);
