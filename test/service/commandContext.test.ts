@@ -22,6 +22,7 @@ describe('the context of a command', () => {
     flows.context.host.activePageKey = (type) =>
       type === `proxbox.${page.split(':')[0]}` ? page : undefined;
     flows.context.host.treeSelection = () => inTree;
+    flows.context.host.activeConsoleId = () => undefined;
   }
 
   async function firstPrompt(command: string, argument?: string | null): Promise<string> {
@@ -45,6 +46,18 @@ describe('the context of a command', () => {
       'row.openConsole',
     ])
       assert.match(await firstPrompt(command, null), /^search/, command);
+  });
+
+  it("is the guest of a console or a form, but is asked for beside another guest's page", async () => {
+    const { host } = flows.context;
+    show(runner);
+    host.activeConsoleId = () => netbox;
+    assert.match(await firstPrompt('guest.reboot'), /^search/);
+    host.activePageKey = () => undefined;
+    assert.match(await firstPrompt('guest.reboot'), /^modal .*netbox/);
+    show('');
+    host.activePageKey = (type) => (type === 'proxbox.plan' ? `form:hardware/${runner}` : undefined);
+    assert.match(await firstPrompt('guest.reboot'), /^modal .*ci-runner-1/);
   });
 
   it('takes notes without a dialog, but asks before it removes them', async () => {

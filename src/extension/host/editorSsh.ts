@@ -5,6 +5,7 @@ import type { SshClient } from '../../ui/host/host.ts';
 import { UserFacingError } from '../../ui/host/userFacingError.ts';
 import { type SshDestination, sshArguments } from '../../ui/ssh/sshDestination.ts';
 import { sshMessages as messages } from '../../ui/ssh/sshMessages.ts';
+import { trackTerminal } from '../consoles/activeConsole.ts';
 import { localHomeUri } from '../localHomeUri.ts';
 import { editorPrompts } from './editorPrompts.ts';
 import { remoteAuthority } from './remoteAuthority.ts';
@@ -15,7 +16,7 @@ const timeoutMs = 20_000;
 
 /** Runs the user's own OpenSSH client, never through a shell. */
 export const editorSsh: SshClient = {
-  async openTerminal(name, destination, onDidFail) {
+  async openTerminal({ id, name }, destination, onDidFail) {
     // The editor's own error for a missing program points to its shell settings.
     await runSsh(['-V']);
     const terminal = vscode.window.createTerminal({
@@ -33,6 +34,7 @@ export const editorSsh: SshClient = {
       const status = closed.exitStatus;
       if (status?.code === sshErrorCode && status.reason === vscode.TerminalExitReason.Process) onDidFail();
     });
+    trackTerminal(terminal, id);
     terminal.show();
   },
   test: (destination) =>

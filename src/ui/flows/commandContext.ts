@@ -1,3 +1,4 @@
+import { parseFormPageKey } from '../forms/formRequest.ts';
 import { menuFlags } from '../host/menus/menuConditions.ts';
 import { type MenuEntry, pageMenu } from '../host/menus/pageMenu.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
@@ -18,14 +19,20 @@ const navigationCommands: ReadonlySet<string> = new Set([
 
 /** Returns the guests that are selected in a table, or else those or the nodes in the tree, or else the open one. */
 export function currentIds({ model, host, selections }: FlowContext): readonly string[] {
-  const sources = [
-    selections.active(),
-    host.treeSelection?.() ?? [],
-    [host.activePageKey('proxbox.guest') ?? host.activePageKey('proxbox.node') ?? ''],
-  ];
   const isSubject = (id: string): boolean =>
     /^(guest|ha|node):/.test(id) && knownRecordId(model, id) !== null;
-  return sources.map((ids) => ids.filter(isSubject)).find((ids) => ids.length > 0) ?? [];
+  const inTable = selections.active().filter(isSubject);
+  if (inTable.length > 0) return inTable;
+  const page =
+    host.activePageKey('proxbox.guest') ??
+    host.activePageKey('proxbox.node') ??
+    parseFormPageKey(host.activePageKey('proxbox.plan') ?? '')?.subject;
+  const inTree = host.treeSelection?.().filter(isSubject) ?? [];
+  const shown = inTree.length > 0 ? inTree : [page ?? ''].filter(isSubject);
+  const inConsole = host.activeConsoleId?.() ?? '';
+  if (!isSubject(inConsole) || shown.length > 1) return shown;
+  // With one guest's console beside another's page, the user could mean either.
+  return shown.every((id) => id === inConsole) ? [inConsole] : [];
 }
 
 /** Returns the current guest or node, unless there are several. */

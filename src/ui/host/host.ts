@@ -61,6 +61,8 @@ export interface Host {
   activePageKey(type: PageType): string | undefined;
   /** Present if the host has a tree. Returns its selected rows, unless the user has moved on since selecting them. */
   treeSelection?(): readonly string[];
+  /** Returns the guest or node whose console may have the focus, if the host shows consoles beside its pages. */
+  activeConsoleId?(): string | undefined;
   isPageVisible(type: PageType, pageKey: string): boolean;
   showConsole(opener: ConsoleOpener, session: ConsoleSession, options: TerminalOptions): void;
 
@@ -142,7 +144,11 @@ export interface HostSettings {
 /** The SSH client on the user's machine, with the user's own configuration. */
 export interface SshClient {
   /** Resolves once the terminal is open. `onDidFail` is called if `ssh` cannot connect or loses the connection. */
-  openTerminal(name: string, destination: SshDestination, onDidFail: () => void): Promise<void>;
+  openTerminal(
+    tab: { readonly id: string; readonly name: string },
+    destination: SshDestination,
+    onDidFail: () => void,
+  ): Promise<void>;
   openWindow(destination: SshDestination): Promise<void>;
   /** Logs in without prompts, and resolves to the client's messages. */
   test(destination: SshDestination): Promise<string>;

@@ -90,7 +90,7 @@ function isSimulated(model: FleetModel, id: string): boolean {
 
 function openTerminal(context: FlowContext, subject: SshSubject): Promise<void> {
   return connect(context, subject, (ssh, destination) =>
-    ssh.openTerminal(messages.title({ name: subject.name }), destination, () => {
+    ssh.openTerminal({ id: subject.id, name: messages.title({ name: subject.name }) }, destination, () => {
       reportFailure(context, subject, ssh, destination).catch((error: unknown) =>
         context.host.notify('error', failureText(error)),
       );
