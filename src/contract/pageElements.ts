@@ -22,6 +22,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('open'), id: z.string().max(400), tab: z.string().max(40).optional() }),
   /** Opens the console of a guest, or the shell of a node. */
   z.strictObject({ kind: z.literal('console'), id: z.string().max(400) }),
+  /** Uploads an image or a template to a storage, or to one of a node or cluster. */
+  z.strictObject({ kind: z.literal('upload'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('reveal'), id: z.string().max(400) }),
   /** Opens the history of a cluster, node or guest, or of every cluster for `all`. `vmids` selects guests of a cluster. */
   z.strictObject({

@@ -18,5 +18,7 @@ export const proxmoxPageMessages = defineMessages('proxmoxPage', {
   isoImages: 'ISO images',
   containerTemplates: 'Container templates',
   mappings: 'Resource mappings',
+  cloudInit: 'Cloud-init password',
+  shell: 'Shell',
   updates: 'Updates',
 });

@@ -22,6 +22,8 @@ const tabs = {
   isoImages: { storage: 'contentIso' },
   containerTemplates: { storage: 'contentVztmpl' },
   mappings: { root: 'resources' },
+  cloudInit: { qemu: 'cloudinit' },
+  shell: { node: 'jsconsole' },
   updates: { node: 'apt' },
 } as const;
 

@@ -74,6 +74,7 @@ async function showCreateMenu({ host }: FlowContext, clusterId: string | undefin
   const items = [
     { label: `$(vm) ${webMessages.createVm()}`, command: 'proxbox.guest.createVm' },
     { label: `$(package) ${webMessages.createContainer()}`, command: 'proxbox.guest.createContainer' },
+    { label: `$(cloud-upload) ${webMessages.upload()}`, command: 'proxbox.storage.upload' },
   ] as const;
   const choice = await host.pick(items, { title: webMessages.create() });
   if (choice !== undefined) await host.runCommand(choice.command, clusterId);

@@ -26,6 +26,7 @@ export const webMessages = defineMessages('web', {
   create: 'Create',
   createVm: 'Virtual Machine',
   createContainer: 'Container',
+  upload: 'Upload ISO Image or Template',
   clusters: 'Clusters',
   more: 'More',
   pagesAndClusters: 'Pages and clusters',

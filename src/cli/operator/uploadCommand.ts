@@ -14,6 +14,7 @@ import {
   type UploadRequest,
   uploadKindOf,
 } from '../../contract/operate/uploads.ts';
+import { uploadHint } from '../../ui/flows/uploads/uploadHint.ts';
 import { uploadProgressText } from '../../ui/flows/uploads/uploadProgress.ts';
 import { uploadPromptMessages } from '../../ui/flows/uploads/uploadPromptMessages.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
@@ -43,7 +44,12 @@ export const uploadCommand = defineCommand<Options>(
   async (server, [path = '', storage = ''], options) => {
     const file = await openLocalFile(path).catch(explainFileError);
     const { node, checksum, filename = toUploadName(file.name) } = options;
-    if (uploadKindOf(filename) === null) throw new UsageError(uploadValidationMessages.invalidName());
+    if (uploadKindOf(filename) === null)
+      throw new UsageError(
+        options.filename === undefined
+          ? uploadPromptMessages.unsupportedFile({ name: filename })
+          : uploadValidationMessages.invalidName(),
+      );
     if (file.sizeBytes === 0) throw new UsageError(uploadValidationMessages.empty());
     if (!downloadInputs.checksum.optional().safeParse(checksum).success)
       throw new UsageError(downloadMessages.invalidChecksum());
@@ -54,7 +60,14 @@ export const uploadCommand = defineCommand<Options>(
       storage: node === undefined ? storage : uploadPromptMessages.localStorage({ storage, node }),
       cluster,
     });
-    await confirmOnCluster(server, cluster, uploadPromptMessages.upload(), [summary], options);
+    const hint = await uploadHint(file, filename).catch(explainFileError);
+    await confirmOnCluster(
+      server,
+      cluster,
+      uploadPromptMessages.upload(),
+      [summary, hint ?? []].flat(),
+      options,
+    );
     const upload = await send(server, file, { cluster, storage, node, filename, checksum });
     printResult(options, upload, () => [upload.message ?? upload.state]);
     if (upload.state === 'succeeded') return exitCodes.ok;

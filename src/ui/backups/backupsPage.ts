@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { Line, PageBlock, PageInput, Tile } from '../../contract/page.ts';
+import type { ActionMenu } from '../../contract/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import {
   type BackupTotals,
@@ -35,6 +36,7 @@ import { toBackupCsv, toBackupReport } from './backupExport.ts';
 import { backupPageMessages as messages } from './backupPageMessages.ts';
 import { backupServerBlocks } from './backupServerBlocks.ts';
 import { guestBackupBlocks, moreInput, pageSize, searchTextOf } from './guestBackupList.ts';
+import { jobButtons } from './jobButtons.ts';
 import { formatDate } from './reportFormats.ts';
 
 /** The Backups page, which shows for every guest whether it can be restored, and from where. */
@@ -103,6 +105,7 @@ class BackupsPage extends BasePage implements PageController {
       ...(tab === 'guests' && { filter: { name: 'filter', label: messages.filter(), value: this.#filter } }),
       buttons: [pageButton('whatIf', messages.whatIf())],
       menus: [
+        ...this.#jobMenus(view),
         {
           label: messages.export(),
           groups: [[pageButton('csv', messages.exportCsv()), pageButton('html', messages.saveReport())]],
@@ -129,6 +132,18 @@ class BackupsPage extends BasePage implements PageController {
     if (name === 'filter') this.#filter = value;
     if (name === moreInput) this.#limit += pageSize;
     this.changed.fire();
+  }
+
+  /** The names of jobs identify them only within one cluster. */
+  #jobMenus({ rows }: BackupsView): ActionMenu[] {
+    const [entry, other] = this.#entries();
+    if (entry === undefined || other !== undefined) return [];
+    const actions = jobButtons(
+      this.#services.model,
+      entry,
+      rows.map(({ guest }) => guest),
+    );
+    return actions.length === 0 ? [] : [{ label: messages.jobsMenu(), groups: [actions] }];
   }
 
   #entries(): readonly ClusterEntry[] {

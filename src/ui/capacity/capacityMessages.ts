@@ -37,6 +37,7 @@ export const capacityMessages = defineMessages('capacity', {
   available: 'Available',
   lowSpace: 'Low on space',
 
+  upload: 'Upload…',
   storageTab: '{storage} ({cluster})',
   storageSubtitle: 'Storage in {cluster}',
   storageNotFound: 'This storage was not found in the cluster.',

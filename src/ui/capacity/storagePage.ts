@@ -43,6 +43,8 @@ const usageIntervalMs = 300_000;
 /** Finding unused volumes reads every guest, so a larger cluster is checked only on request. */
 const maxGuestsForAutomaticCheck = 100;
 
+const uploadedContent = ['iso', 'vztmpl', 'import'];
+
 /** Warning threshold for thin pool metadata. Full metadata stops every disk in the pool, and no other view shows it. */
 const metadataWarnRatio = 0.8;
 
@@ -125,6 +127,15 @@ class StoragePage extends BasePage implements PageController {
         },
       ],
       buttons: [
+        ...(storage?.content.some((type) => uploadedContent.includes(type)) === true
+          ? [
+              {
+                label: capacityMessages.upload(),
+                action: { kind: 'upload', id: this.pageKey } as const,
+                disabledReason: readOnlyServerReason(model, this.pageKey),
+              },
+            ]
+          : []),
         ...(storage?.content.includes('backup') === true
           ? [operationButton('restore', [this.pageKey], readOnlyServerReason(model, this.pageKey))]
           : []),

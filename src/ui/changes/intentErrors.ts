@@ -6,7 +6,11 @@ import { readOnlyMessages } from './changeTextMessages.ts';
 
 /** Formats the error of a change request for the user: which connection failed, why, and what to do. */
 export function formatIntentError(error: unknown, connectionName: string): string {
-  if (error instanceof ServerRejectionError) return `${plainText(connectionName, 60)}: ${error.message}`;
+  if (error instanceof ServerRejectionError) {
+    // A direct connection is named after its cluster, with which some messages begin.
+    const prefix = `${plainText(connectionName, 60)}: `;
+    return error.message.startsWith(prefix) ? error.message : prefix + error.message;
+  }
   const failure = toFleetError(error);
   if (failure.code === 'unsupported')
     return readOnlyMessages.serverIsReadOnly({ connection: plainText(connectionName, 60) });

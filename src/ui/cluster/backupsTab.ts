@@ -11,6 +11,7 @@ import { BackupData } from '../backups/backupData.ts';
 import { backupPageMessages } from '../backups/backupPageMessages.ts';
 import { backupSummary } from '../backups/backupsPage.ts';
 import { guestBackupBlocks, moreInput, pageSize } from '../backups/guestBackupList.ts';
+import { jobButtons } from '../backups/jobButtons.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
 import { readOnlyServerReason } from '../operations/availability.ts';
 import { noQuorum } from '../operations/operationChecks.ts';
@@ -27,7 +28,6 @@ import {
 } from './backupProblemTable.ts';
 import { clusterPageMessages as messages } from './clusterPageMessages.ts';
 import type { ClusterTabView, ClusterView } from './clusterTabView.ts';
-import { jobButtons } from './jobButtons.ts';
 import { guestLink } from './recordLinks.ts';
 
 /** The Backups tab of the cluster page. */

@@ -170,5 +170,11 @@ function headerMenus(entry: ClusterEntry, haButtons: readonly ActionButton[]): A
 export function createMenus(entry: ClusterEntry): ActionMenu[] {
   return entry.connection.connection.capabilities?.fleet === false || !offersCreation(entry)
     ? []
-    : [{ label: messages.create(), isInNavigation: true, groups: [createButtons] }];
+    : [
+        {
+          label: messages.create(),
+          isInNavigation: true,
+          groups: [createButtons, [{ label: messages.upload(), action: { kind: 'upload', id: entry.id } }]],
+        },
+      ];
 }

@@ -11,6 +11,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   timeline: 'Show History',
   create: 'Create',
   createVm: 'Create VM…',
+  upload: 'Upload ISO Image or Template…',
   createContainer: 'Create Container…',
   more: 'More',
   showCapacity: 'Show Capacity',
@@ -93,8 +94,6 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   backupProblemsIncomplete:
     'There may be more problems because the backup status is incomplete or out of date.',
   oldestKnownBackup: 'The oldest known backup was taken {age} ago.',
-  runJob: 'Run {job} Now…',
-  enableJob: 'Enable {job}…',
   noBackupProblems: 'There are no failed, missed or outdated backups.',
   backupProblemsUnknown:
     'The backup status is incomplete or out of date, so failed or missed backups may not be listed.',

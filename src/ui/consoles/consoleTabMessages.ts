@@ -7,6 +7,8 @@ export const consoleTabMessages = defineMessages('consoleTab', {
   unavailable: 'Cannot open the console of {name}. {reason}',
   openingNamed: 'Opening the console of {name}',
   opening: 'Opening…',
+  useSsh: 'Use SSH',
+  shellInProxmox: 'Open Shell in Proxmox',
   startButton: 'Start',
   closed: '{reason} Press Enter to reconnect.',
 });

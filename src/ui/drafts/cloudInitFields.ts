@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { formatPropertyString, parsePropertyString } from '../../base/propertyString.ts';
 import { maxFieldLength } from '../../contract/fieldLength.ts';
+import type { FormField } from '../../contract/form.ts';
 import type { GuestSettings } from '../../contract/intent/guidedChanges.ts';
 import { type GuestOption, guestOptions } from '../../contract/intent/options/guestOptions.ts';
 import type { OptionValue } from '../../contract/intent/options/optionCodecs.ts';
@@ -12,12 +13,16 @@ import { type OptionEdits, optionField } from './optionFields.ts';
 import { optional, parseAddress, parseGateway } from './settingInputs.ts';
 
 /** Declares the cloud-init options of a VM that has the drive, and returns what the user has changed. */
-export function cloudInitFields(fields: FormFields, settings: GuestSettings): OptionEdits {
+export function cloudInitFields(
+  fields: FormFields,
+  settings: GuestSettings,
+  passwordLink?: FormField['link'],
+): OptionEdits {
   const edits: Record<string, OptionValue | null> = {};
   if (settings.has_cloud_init !== true) return edits;
   fields.section(messages.cloudInit());
   for (const option of guestOptions.qemu.filter(({ formSection }) => formSection === 'cloudInit')) {
-    const value = cloudInitField(fields, option, settings);
+    const value = cloudInitField(fields, option, settings, passwordLink);
     if (value !== undefined && value !== settings.options?.[option.field]) edits[option.field] = value;
   }
   return edits;
@@ -27,9 +32,10 @@ function cloudInitField(
   fields: FormFields,
   option: GuestOption,
   { options, hardware, ssh_keys: keys }: GuestSettings,
+  passwordLink: FormField['link'],
 ): OptionValue | null | undefined {
   const { key, field, formLabel: label = field } = option;
-  if (key === 'sshkeys') return keys && keysField(fields, option, label, keys);
+  if (key === 'sshkeys') return keys && keysField(fields, option, label, keys, passwordLink);
   const current = options?.[field];
   if (current === undefined) return undefined;
   if (!key.startsWith('ipconfig')) return optionField(fields, option, label, current);
@@ -44,9 +50,11 @@ function keysField(
   { field, schema }: GuestOption,
   label: string,
   keys: readonly string[],
+  link: FormField['link'],
 ) {
   return fields.changedText<string[] | null>(field, {
     label,
+    link,
     control: 'lines',
     width: 'full',
     hint: keys.join('\n').length < maxFieldLength ? messages.keysHint() : messages.keysTooLong(),

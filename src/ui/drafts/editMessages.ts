@@ -89,7 +89,7 @@ export const editMessages = defineMessages('guestEdit', {
   addCloudInitDrive: 'The VM has no cloud-init drive. Add one in Proxmox or in a document.',
   keyAdded: 'SSH key {name} added',
   keyRemoved: 'SSH key {name} removed',
-  keysHint: 'One key per line.',
+  keysHint: 'One key per line. A password can be set only in Proxmox.',
   keysTooLong: 'These keys are too long for the form. Edit them in a document or in Proxmox.',
   ipAddress: 'IPv{version} address ({device})',
   ipGateway: 'IPv{version} gateway ({device})',

@@ -33,7 +33,7 @@ export interface HardwareChoices {
   readonly resources: NodeResources;
   /** The ISO images that the node can read. */
   readonly images: CreationSources;
-  readonly mappingsLink?: FormField['link'];
+  readonly proxmoxLink?: (page: 'mappings' | 'cloudInit') => FormField['link'];
 }
 
 /** A device to add or change. */
@@ -85,8 +85,13 @@ export function hardwareFields(fields: FormFields, base: HardwareChoices): Hardw
     hardware === undefined
       ? { drives: [], nics: [], bootOrder: undefined }
       : deviceFields(fields, { ...base, hardware });
-  const cloudInit = cloudInitFields(fields, settings);
-  const mapped = mappedDeviceFields(fields, settings, base.resources.mappings, base.mappingsLink);
+  const cloudInit = cloudInitFields(fields, settings, base.proxmoxLink?.('cloudInit'));
+  const mapped = mappedDeviceFields(
+    fields,
+    settings,
+    base.resources.mappings,
+    base.proxmoxLink?.('mappings'),
+  );
   fields.section(messages.advanced());
   const isAdvanced =
     settings.options !== undefined &&

@@ -152,6 +152,7 @@ export async function runPageAction(
 /** The command for each remaining kind of action. It receives the action's `id`, if there is one. */
 const commands = {
   console: 'proxbox.row.openConsole',
+  upload: 'proxbox.storage.upload',
   reveal: 'proxbox.row.revealInTree',
   alarms: 'proxbox.showAlarms',
   capacity: 'proxbox.cluster.capacity',

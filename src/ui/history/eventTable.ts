@@ -7,6 +7,7 @@ import type { Column, PageAction, TableModel } from '../../contract/pageElements
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { toFleetId } from '../../domain/model/fleetIds.ts';
+import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { missingPrivilegeFor } from '../../ha/checks/missingPrivileges.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -75,7 +76,7 @@ export function eventRowCount(input: HistoryInput): number {
 export function eventTable(input: HistoryInput): TableModel {
   const { model, filter, snapshot, nowMs } = input;
   const entries = selectedClusters(model, filter);
-  const isSingleCluster = filter.cluster !== allClusters;
+  const isSingleCluster = filter.cluster !== allClusters || singleNodeOf(model) !== undefined;
   const byKey = new Map(entries.map((entry) => [clusterKeyOf(entry), entry]));
   const wasRequested = createRequestedStopCheck(snapshot.events, nowMs);
   /** Whether a guest stopped without a task. False if the token cannot see all tasks, because one may be hidden. */

@@ -54,7 +54,7 @@ export function showDifference(title: string, before: string, after: string): vo
 }
 
 /**
- * Opens a text for editing. It stays open after it is applied, so that a refused change is not lost. Escape and the Back
+ * Opens a text for editing. It stays open until it has been applied, so that a refused change is not lost. Escape and the Back
  * gesture close it without a question, so a notification then offers to restore the changes.
  */
 export async function editText(
@@ -69,6 +69,7 @@ export async function editText(
     const value = read();
     applying = text
       .apply(value, async (other, title) => showDifference(title, other, value))
+      .then(() => (text.isModified(read()) ? undefined : dialog.close()))
       .catch(showError);
   };
   await dialog.show(html`<textarea class="field" rows="14" autofocus aria-label=${text.name} .value=${draft}></textarea>

@@ -17,6 +17,8 @@ import { offerWriteAccess } from '../offerWriteAccess.ts';
 
 /** The command that opens the terminal of a guest or node, or the screen of a VM. */
 
+const proxmoxRefusals = ['token_not_allowed', 'console_failed', 'proxmox_permission_missing'];
+
 /**
  * Opens the console of a guest or node, as a terminal or as a page with the VM's screen.
  *
@@ -57,6 +59,8 @@ export async function openConsole(
         await openConsole(context, recordId, display, terminalOptions);
       return;
     }
+    if (target.id.startsWith('node:') && proxmoxRefusals.includes(reason ?? ''))
+      return offerOtherShell(context, target.id, message);
     if (reason !== 'guest_stopped') throw new UserFacingError(message);
     if (await context.host.notify('warning', message, { start: consoleTabMessages.startButton() }))
       await context.host.runCommand('proxbox.guest.start', target.id);
@@ -76,6 +80,16 @@ export async function chooseConsole(context: FlowContext, argument: unknown): Pr
     )?.id;
   const display = consoleDisplays.find((candidate) => candidate === argumentText(argument, 'display'));
   if (id !== undefined) await openConsole(context, id, display);
+}
+
+/** Proxmox VE 8 opens no shell for a token, so the error offers the other ways. */
+async function offerOtherShell({ host }: FlowContext, id: string, message: string): Promise<void> {
+  const choice = await host.notify('error', message, {
+    ssh: consoleTabMessages.useSsh(),
+    proxmox: consoleTabMessages.shellInProxmox(),
+  });
+  if (choice === 'ssh') await host.runCommand('proxbox.row.openSsh', id);
+  if (choice === 'proxmox') await host.runCommand('proxbox.row.openInProxmox', { id, page: 'shell' });
 }
 
 function createOpener(

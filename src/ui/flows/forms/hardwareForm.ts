@@ -19,7 +19,7 @@ import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
 import { lines } from '../../pages/blocks.ts';
 import { proxmoxPageMessages } from '../../proxmoxPageMessages.ts';
-import { hasWebInterface } from '../../proxmoxUrl.ts';
+import { hasWebInterface, type ProxmoxPage } from '../../proxmoxUrl.ts';
 import { type EditedFields, updateEntry } from '../drafts/editedGuest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
@@ -43,13 +43,11 @@ export const loadHardwareForm: FormLoader = async (context, id, presets) => {
     })),
     guest.kind === 'qemu' ? readImages(target, node) : { sources: [], problems: [] },
   ]);
-  const mappingsLink = hasWebInterface(model, id)
-    ? ({
-        label: proxmoxPageMessages.mappings(),
-        action: { kind: 'openInProxmox', id, page: 'mappings' },
-      } as const)
-    : undefined;
-  const choices = { settings, mappingsLink, resources, images, nodeId: model.nodeId(target.entry.id, node) };
+  const proxmoxLink = (page: ProxmoxPage) =>
+    hasWebInterface(model, id)
+      ? ({ label: proxmoxPageMessages[page](), action: { kind: 'openInProxmox', id, page } } as const)
+      : undefined;
+  const choices = { settings, proxmoxLink, resources, images, nodeId: model.nodeId(target.entry.id, node) };
   const { disks, hardware } = settings;
   const keys = settings.pending?.join(', ') ?? '';
   const notices: PlanNotice[] = keys === '' ? [] : [{ tone: 'warn', text: messages.showsPending({ keys }) }];

@@ -10,18 +10,14 @@ import { intentCommandMessages } from '../intent/intentCommandMessages.ts';
 import type { FormTarget } from './formTarget.ts';
 import type { AppliedEntry } from './intentPlan.ts';
 
-/** Reports a successful edit, and replaces its form with the guest's page unless the user has gone elsewhere. */
+/** Reports a successful edit, and replaces its form with the guest's page. */
 export async function returnToGuest(
-  { context: { host, model }, entry }: FormTarget,
+  target: FormTarget,
   guest: Guest,
   { run, changes, pageKey }: AppliedEntry,
 ): Promise<void> {
-  if (host.activePageKey('proxbox.plan') === pageKey) {
-    const page = await host.openPage('proxbox.guest', model.guestId(entry.id, guest.vmid), {
-      replacedPlanKey: pageKey,
-    });
-    await page.handle({ kind: 'input', name: tabInput, value: 'hardware' satisfies GuestTab });
-  }
+  const { host } = target.context;
+  await replaceRunWithGuest(target, guest, pageKey, 'hardware');
   const hasCloudInit =
     guest.kind === 'qemu' &&
     changes.some(({ key }) => optionsOfKey('qemu', key)[0]?.formSection === 'cloudInit');
@@ -35,4 +31,18 @@ export async function returnToGuest(
   );
   const choice = await host.notify('info', text, { openRun: pageKey && intentCommandMessages.openRun() });
   if (choice !== undefined && pageKey !== null) await host.openPage('proxbox.plan', pageKey);
+}
+
+/** Replaces the page of a finished run with a tab of its guest, unless the user has gone elsewhere. */
+export async function replaceRunWithGuest(
+  { context: { host, model }, entry }: FormTarget,
+  { vmid }: Guest,
+  runPageKey: string | null,
+  tab: GuestTab,
+): Promise<void> {
+  if (host.activePageKey('proxbox.plan') !== runPageKey) return;
+  const page = await host.openPage('proxbox.guest', model.guestId(entry.id, vmid), {
+    replacedPlanKey: runPageKey,
+  });
+  await page.handle({ kind: 'input', name: tabInput, value: tab });
 }

@@ -4,6 +4,7 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { snapshot as declaration } from '../../../contract/operate/guest/snapshots.ts';
 import { removalDateIn, withRemovalDate } from '../../../domain/snapshots/removalDate.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
+import { isRunSuccessful } from '../../changes/runStates.ts';
 import { planHeading, summaryFacts } from '../../drafts/planSummary.ts';
 import { optional, wholeNumber } from '../../drafts/settingInputs.ts';
 import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
@@ -14,6 +15,7 @@ import { operationCommandMessages } from '../operations/operationCommandMessages
 import { startAndTrackRun } from '../operations/trackRun.ts';
 import { checkSteps, textOption } from './checkedSteps.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
+import { replaceRunWithGuest } from './returnToGuest.ts';
 import { snapshotMessages as messages } from './snapshotMessages.ts';
 
 /** The form of Take Snapshot. Its subject is a guest, or else the preset `guests` lists the IDs of several. */
@@ -156,12 +158,22 @@ async function planSnapshot(
   return {
     view: () => ({ blocks, notices }),
     async submit(didStart) {
+      const only = guests.length === 1 ? guests[0] : undefined;
+      let runPageKey: string | null = null;
       await Promise.all(
-        batches.map(({ target: { context, access }, guests: members }) =>
-          startAndTrackRun(context, {
-            connection: access.connection,
-            cluster: access.cluster,
-            didStart,
+        batches.map(({ target, guests: members }) =>
+          startAndTrackRun(target.context, {
+            connection: target.access.connection,
+            cluster: target.access.cluster,
+            didStart(pageKey) {
+              runPageKey = pageKey;
+              didStart(pageKey);
+            },
+            async report(run) {
+              if (only && isRunSuccessful(run))
+                await replaceRunWithGuest(target, only, runPageKey, 'snapshots');
+              return false;
+            },
             steps: stepsFor(members, snapshot),
             progressTitle: declaration.progressTitle,
             targetLabel: labelOf(members),

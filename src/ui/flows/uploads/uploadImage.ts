@@ -1,5 +1,5 @@
 import { formatBytes } from '../../../base/format.ts';
-import { plainText } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import { type LocalFile, LocalFileError } from '../../../client/localFile.ts';
 import { uploadFile } from '../../../client/uploadFile.ts';
@@ -17,6 +17,7 @@ import type { FlowContext } from '../flowContext.ts';
 import { type ClusterAccess, checkClusterAccess, confirmIfProtected } from '../operations/clusterAccess.ts';
 import { pickMonitoredClusterId } from '../pickCluster.ts';
 import { pickUploadStorage, storageLabel } from './pickUploadStorage.ts';
+import { uploadHint } from './uploadHint.ts';
 import { uploadProgressText } from './uploadProgress.ts';
 import { uploadPromptMessages as messages } from './uploadPromptMessages.ts';
 import { waitForStorages } from './waitForStorages.ts';
@@ -67,12 +68,15 @@ async function confirmAndUpload(context: FlowContext, draft: Draft): Promise<voi
   const placed = { ...draft, row: storage.rowId };
   const choice = await context.host.ask(
     `${title}?`,
-    messages.summary({
-      filename,
-      size: formatBytes(file.sizeBytes),
-      storage: storageLabel(storage),
-      cluster,
-    }),
+    joinSentences(
+      messages.summary({
+        filename,
+        size: formatBytes(file.sizeBytes),
+        storage: storageLabel(storage),
+        cluster,
+      }),
+      await uploadHint(file, filename).catch(explainFileError),
+    ),
     { upload: messages.upload(), checksum: messages.withChecksum(), rename: messages.rename() },
   );
   if (choice === undefined) return;

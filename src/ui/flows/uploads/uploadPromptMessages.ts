@@ -2,7 +2,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 
 /** Texts of the commands that upload an image or a template. */
 export const uploadPromptMessages = defineMessages('uploadPrompt', {
-  title: 'Upload Image or Template',
+  title: 'Upload ISO Image or Template',
   fileTypes: 'Images and templates',
   unsupportedFile:
     '{name} cannot be uploaded. Select an ISO image (.iso, .img), a container template (.tar.gz, .tar.xz, .tar.zst) or a disk image (.qcow2, .raw, .vmdk, .ova) with a name of up to 200 characters. Unpack a compressed image first.',
@@ -18,6 +18,10 @@ export const uploadPromptMessages = defineMessages('uploadPrompt', {
     'No available storage has the content type {content}, which {filename} needs. Add it to a directory or network storage in Proxmox, under Datacenter > Storage.',
   localStorage: '{storage} on {node}',
   summary: '{filename} ({size}) will be uploaded to {storage} in {cluster}.',
+  diskAsIso:
+    'This is a qcow2 disk, but its name makes it an ISO image. To create VMs from it, give it a name that ends with .qcow2.',
+  backupAsTemplate:
+    'This looks like a backup, but will be stored as a container template. Proxmox cannot receive backups, so copy it into the dump folder of a storage instead.',
   upload: 'Upload',
   withChecksum: 'Upload with Checksum…',
   rename: 'Rename…',

@@ -5,11 +5,11 @@ import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts'
 import { supportsRemedies, supportsRetention } from '../../domain/model/writePermissions.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { presetButton, retentionButton } from '../../domain/text/operationButtons.ts';
-import { planJobRun } from '../backups/planJobRun.ts';
-import { clusterPageMessages as messages } from './clusterPageMessages.ts';
+import { backupPageMessages as messages } from './backupPageMessages.ts';
+import { planJobRun } from './planJobRun.ts';
 
 /**
- * Returns the buttons below a cluster's backup jobs: one that runs or enables each job, and those for the guests in no
+ * Returns the buttons for a cluster's backup jobs: one that runs or enables each job, and those for the guests in no
  * job.
  */
 export function jobButtons(

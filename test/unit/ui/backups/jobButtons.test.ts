@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { guestBackupJobSchema } from '../../../../src/contract/model/storage/backupCoverage.ts';
 import { backupStatusSchema } from '../../../../src/contract/model/storage/backupStatus.ts';
-import { jobButtons } from '../../../../src/ui/cluster/jobButtons.ts';
+import { jobButtons } from '../../../../src/ui/backups/jobButtons.ts';
 import { buildCluster } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
