@@ -231,6 +231,8 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/irreversible/sendOverwrite.ts',
         'aggregator/changes/irreversible/sendRollback.ts',
         'aggregator/changes/operations/sendOperationCall.ts',
+        // It writes only the bytes of a file, into an open upload.
+        'aggregator/changes/uploads/uploadSession.ts',
         'aggregator/collect/endpoints/endpointSet.ts',
         'aggregator/config/createReaders.ts',
       ],
