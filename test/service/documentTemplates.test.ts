@@ -75,7 +75,9 @@ describe('templates in documents', () => {
       assert.deepEqual([no_change, codes.includes('drift_remains')], [true, false]);
     }
     const vmid = nextVmid++;
-    await documents.apply({ ...exported, identity: undefined, vmid, name: 'rebuilt', node: 'pve1' });
+    const rebuilt = { ...exported, identity: undefined, vmid, name: 'rebuilt', node: 'pve1' };
+    assert.ok((await documents.plan(rebuilt)).codes.includes('empty_template'));
+    await documents.apply(rebuilt);
     assert.equal((await documents.config(vmid)).template, '1');
   });
 });

@@ -107,7 +107,7 @@ export const editMessages = defineMessages('guestEdit', {
   primaryGpu: 'Use {key} as the primary GPU',
   edited: '{guest} was updated: {changes}.',
   editedPending: 'Restart the guest to apply its pending changes.',
-  editedCloudInit: 'Cloud-init will read its settings at the next start.',
+  editedCloudInit: 'Cloud-init will read its settings at the next start, unless a snippet overrides them.',
 
   notesFile: 'Notes for {guest}',
   applyNotes: 'Apply Notes to {guest}',

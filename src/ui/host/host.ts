@@ -48,7 +48,12 @@ export interface Host {
   progress<T>(
     title: string,
     task: (report: (message: string, increment?: number) => void, onDidCancel: Event<void>) => Promise<T>,
-    options?: { readonly cancellable?: boolean; readonly isOnPage?: boolean },
+    options?: {
+      readonly cancellable?: boolean;
+      readonly isOnPage?: boolean;
+      /** Whether closing the window would end the task. */
+      readonly needsWindow?: boolean;
+    },
   ): Promise<T>;
 
   /** Opens a page, or reveals it if it is open. */

@@ -86,9 +86,12 @@ export const toasts: Pick<Host, 'notify' | 'progress'> = {
       render(content(message), toast);
     };
     report('');
+    const confirmLeaving = (event: Event): void => event.preventDefault();
+    if (options?.needsWindow) window.addEventListener('beforeunload', confirmLeaving);
     try {
       return await task(report, canceled.event);
     } finally {
+      window.removeEventListener('beforeunload', confirmLeaving);
       toast.remove();
     }
   },

@@ -47,6 +47,7 @@ export async function withNewGuestAdvice(
         : []),
       ...overrides,
       ...(lacksLogin(diff, change) ? [advice('no_login', setupMessages.noLogin())] : []),
+      ...(isEmptyTemplate(diff, change) ? [advice('empty_template', setupMessages.emptyTemplate())] : []),
       ...outdatedDefaults(diff, change.plannedConfig ?? {}, facts).map((message) =>
         advice('outdated_default', message),
       ),
@@ -99,6 +100,12 @@ function lacksLogin(
       config.ciuser !== sourceConfig?.ciuser ||
       disks.some(({ options }) => options.has('import-from')))
   );
+}
+
+/** An export has the sizes of disks, but not their data, and a template cannot run an installer. */
+function isEmptyTemplate({ kind, payload }: ParsedDiff, { plannedConfig = {} }: PreparedChange): boolean {
+  if (kind !== 'qemu' || payload.make_template !== true || isClone(payload)) return false;
+  return !parseDisks(plannedConfig).some(({ options }) => options.has('import-from'));
 }
 
 function outdatedDefaults(

@@ -39,6 +39,8 @@ export const setupMessages = defineMessages('documentSetup', {
   defaultNesting:
     'Without "nesting", the services of a recent systemd can fail, as in Debian 13. Set it to true, or to false if the system does not need it.',
   defaultTpm: 'Without "version", the TPM has version 1.2, but Windows 11 needs 2.0. Set it to v2.0.',
+  emptyTemplate:
+    'The disks of this template will be empty, so its clones will have no operating system. Import a disk image, or clone an existing template.',
   driveRemoved: "Removed the copy of the template's cloud-init drive.",
   driveNotMoved:
     'VM {vmid} may still have its cloud-init drive where its template has it. If so, remove that drive in Proxmox. Then apply the entry with "op: ensure".',

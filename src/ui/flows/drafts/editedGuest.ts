@@ -85,11 +85,11 @@ export function readSettings(
  */
 export function finishEdit(
   context: FlowContext,
-  { guest, entry, title }: EditedGuest,
+  { guest, entry, promptTitle }: EditedGuest,
   fields: EditedFields,
   optionsFor: (findingCodes: readonly string[]) => ReviewOptions,
 ): Promise<ReviewResult> {
-  const draft = new Draft(context, entry, title);
+  const draft = new Draft(context, entry, promptTitle);
   return withDrafts([draft], async () => {
     await context.host.progress(intentCommandMessages.planning(), () =>
       draft.plan([updateEntry(guest, fields)]),

@@ -17,9 +17,9 @@ import { planHeading } from '../../drafts/planSummary.ts';
 import type { Form, FormPlan, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
-import { lines } from '../../pages/blocks.ts';
+import { lines, text } from '../../pages/blocks.ts';
 import { proxmoxPageMessages } from '../../proxmoxPageMessages.ts';
-import { hasWebInterface, type ProxmoxPage } from '../../proxmoxUrl.ts';
+import { hasWebInterface, type ProxmoxPage, proxmoxLinks } from '../../proxmoxUrl.ts';
 import { type EditedFields, updateEntry } from '../drafts/editedGuest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
@@ -52,7 +52,11 @@ export const loadHardwareForm: FormLoader = async (context, id, presets) => {
   const keys = settings.pending?.join(', ') ?? '';
   const notices: PlanNotice[] = keys === '' ? [] : [{ tone: 'warn', text: messages.showsPending({ keys }) }];
   if (presets.cloudInit === 'true' && settings.has_cloud_init === false)
-    notices.push({ tone: 'neutral', text: messages.addCloudInitDrive() });
+    notices.push({
+      tone: 'neutral',
+      text: messages.addCloudInitDrive(),
+      blocks: hasWebInterface(model, id) ? [text(proxmoxLinks(id, 'hardware'))] : [],
+    });
   return {
     subtitle: formMessages.onCluster({ subject: formatGuestTitle(guest), cluster: target.cluster }),
     submitLabel: messages.applyChanges(),

@@ -141,7 +141,7 @@ function send(
         ),
       ).finally(() => cancellation.dispose());
     },
-    { cancellable: true },
+    { cancellable: true, needsWindow: true },
   );
 }
 
