@@ -48,7 +48,6 @@ export function proposeJobStorage(
   vmids: readonly number[],
   excluded: readonly string[] = [],
 ): { readonly storage: string; readonly vmids: number[] } | undefined {
-  const guests = vmids.flatMap((vmid) => records.guest(records.guestId(clusterId, vmid)) ?? []);
   const storages = [...records.index(clusterId).ids.storage].flatMap((id) => records.storage(id) ?? []);
   const forDisks = storages.filter(takesDisks);
   const names = storages
@@ -64,13 +63,19 @@ export function proposeJobStorage(
         compareNatural(a.name, b.name),
     )
     .map(({ name }) => name);
+  if (names.length === 0) return undefined;
+  const guests = vmids.flatMap((vmid) => records.guest(records.guestId(clusterId, vmid)) ?? []);
   return [...new Set(names)]
-    .map((storage) => ({
-      storage,
-      vmids: withoutTwins(records, clusterId, storage, guests).flatMap((guest) =>
-        suits(records, clusterId, storage, guest, forDisks) ? guest.vmid : [],
-      ),
-    }))
+    .map((storage) => {
+      // This runs after every poll, and the answer is the same for all guests with the same node and storages.
+      const answers = new Map<string, boolean>();
+      const suited = withoutTwins(records, clusterId, storage, guests).filter((guest) => {
+        const place = `${guest.node} ${diskStorages(guest)}`;
+        if (!answers.has(place)) answers.set(place, suits(records, clusterId, storage, guest, forDisks));
+        return answers.get(place);
+      });
+      return { storage, vmids: suited.map(({ vmid }) => vmid) };
+    })
     .filter((candidate) => candidate.vmids.length > 0)
     .sort((a, b) => b.vmids.length - a.vmids.length)[0];
 }
