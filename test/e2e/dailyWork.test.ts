@@ -118,4 +118,20 @@ describe('daily work on one host', function () {
     await workbench.page.keyboard.press('Enter');
     await cancelConfirmation(/Reboot.*nginx/);
   });
+
+  it("asks for the guest while another guest's terminal is in use", async () => {
+    const row = tree().row(await rowOf('gitea'));
+    await row.hover();
+    await row.getByRole('button', { name: 'Open Console' }).click();
+    const terminal = workbench.page.locator('.terminal-wrapper.active .xterm');
+    await terminal.waitFor();
+    const title = await rowOf('jellyfin');
+    await tree().open(title, title);
+    await workbench.runCommand('Proxbox: Reboot Guest…');
+    await cancelConfirmation(/Reboot.*jellyfin/);
+    await terminal.click();
+    await workbench.page.keyboard.type('root');
+    await workbench.runCommand('Proxbox: Reboot Guest…');
+    await workbench.quickInput().locator('.focused', { hasText: searchMessages.choose() }).waitFor();
+  });
 });

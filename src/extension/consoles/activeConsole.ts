@@ -3,9 +3,11 @@ import * as vscode from 'vscode';
 /** Tracks which guest or node the user has a console of. VS Code does not report whether a terminal has the focus. */
 
 const screens = new Map<vscode.WebviewPanel, string>();
-const terminals = new WeakMap<vscode.Terminal, { readonly id: string; readonly tab: string | undefined }>();
-
-const activeTab = (): string | undefined => vscode.window.tabGroups.activeTabGroup.activeTab?.label;
+let lastUsed: {
+  readonly terminal: vscode.Terminal;
+  readonly id: string;
+  readonly watch: vscode.Disposable;
+} | null = null;
 
 /** Records the guest of a screen until its panel closes. */
 export function trackScreen(panel: vscode.WebviewPanel, id: string): void {
@@ -13,15 +15,21 @@ export function trackScreen(panel: vscode.WebviewPanel, id: string): void {
   panel.onDidDispose(() => screens.delete(panel));
 }
 
-/** Records the guest or node of a new terminal. */
+/** Records that the user has opened a terminal or typed in it. That counts until a tab changes. */
 export function trackTerminal(terminal: vscode.Terminal, id: string): void {
-  terminals.set(terminal, { id, tab: activeTab() });
+  if (lastUsed?.terminal === terminal) return;
+  forgetTerminal();
+  lastUsed = { terminal, id, watch: vscode.window.tabGroups.onDidChangeTabs(forgetTerminal) };
 }
 
-/** Returns the subject of the active screen, or of the active terminal unless the user has gone to another tab since it opened. */
+/** Returns the guest or node of the console that may have the focus, unless that could be either of two. */
 export function activeConsoleId(): string | undefined {
-  for (const [panel, id] of screens) if (panel.active) return id;
-  const { activeTerminal } = vscode.window;
-  const known = activeTerminal && terminals.get(activeTerminal);
-  return known?.tab === activeTab() ? known?.id : undefined;
+  const inTerminal = lastUsed?.terminal === vscode.window.activeTerminal ? lastUsed?.id : undefined;
+  const onScreen = [...screens].find(([panel]) => panel.active)?.[1];
+  return inTerminal && onScreen && inTerminal !== onScreen ? undefined : (inTerminal ?? onScreen);
+}
+
+function forgetTerminal(): void {
+  lastUsed?.watch.dispose();
+  lastUsed = null;
 }

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
 import type { ConsoleOpener, TerminalOptions } from '../../ui/consoles/consoleOpener.ts';
 import { TerminalSession } from '../../ui/consoles/terminalSession.ts';
+import { trackTerminal } from './activeConsole.ts';
 
 /** Shows a text console in a VS Code terminal. */
 export function openTerminal(
@@ -9,13 +10,21 @@ export function openTerminal(
   session: ConsoleSession,
   { preparedCommand, preserveFocus }: TerminalOptions = {},
 ): vscode.Terminal {
+  const markAsUsed = (): void => trackTerminal(terminal, opener.target.id);
+  const pty = new (class extends TerminalSession {
+    override handleInput(data: string): void {
+      markAsUsed();
+      super.handleInput(data);
+    }
+  })(opener, session, preparedCommand);
   const terminal = vscode.window.createTerminal({
     name: opener.target.title,
-    pty: new TerminalSession(opener, session, preparedCommand),
+    pty,
     iconPath: new vscode.ThemeIcon('terminal'),
     // The console cannot be restored after a reload.
     isTransient: true,
   });
+  if (!preserveFocus) markAsUsed();
   terminal.show(preserveFocus);
   return terminal;
 }

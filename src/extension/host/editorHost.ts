@@ -17,7 +17,7 @@ import type { ChangesFeature } from '../changes/changesFeature.ts';
 import type { CommandHandler } from '../commands/commandRegistry.ts';
 import { runConnectionAction } from '../commands/connection/connectionAction.ts';
 import { editorCommands } from '../commands/editorCommands.ts';
-import { activeConsoleId, trackScreen, trackTerminal } from '../consoles/activeConsole.ts';
+import { activeConsoleId, trackScreen } from '../consoles/activeConsole.ts';
 import { openScreen } from '../consoles/screenPanel.ts';
 import { openTerminal } from '../consoles/terminalConsole.ts';
 import type { IntentFeature } from '../intent/intentFeature.ts';
@@ -128,7 +128,7 @@ function createHost(
     showConsole(opener, session, options) {
       if (session.display === 'screen')
         trackScreen(openScreen({ ...services, host }, opener, session), opener.target.id);
-      else trackTerminal(openTerminal(opener, session, options), opener.target.id);
+      else openTerminal(opener, session, options);
     },
     async showText(source) {
       const editor = await vscode.window.showTextDocument(texts.prepare(source), { preview: true });
