@@ -17,7 +17,7 @@ import {
 import { uploadHint } from '../../ui/flows/uploads/uploadHint.ts';
 import { uploadProgressText } from '../../ui/flows/uploads/uploadProgress.ts';
 import { uploadPromptMessages } from '../../ui/flows/uploads/uploadPromptMessages.ts';
-import { CommandError, UsageError } from '../commandLine.ts';
+import { CommandError, printNotes, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
@@ -61,13 +61,8 @@ export const uploadCommand = defineCommand<Options>(
       cluster,
     });
     const hint = await uploadHint(file, filename).catch(explainFileError);
-    await confirmOnCluster(
-      server,
-      cluster,
-      uploadPromptMessages.upload(),
-      [summary, hint ?? []].flat(),
-      options,
-    );
+    if (hint !== null) printNotes([hint]);
+    await confirmOnCluster(server, cluster, uploadPromptMessages.upload(), [summary], options);
     const upload = await send(server, file, { cluster, storage, node, filename, checksum });
     printResult(options, upload, () => [upload.message ?? upload.state]);
     if (upload.state === 'succeeded') return exitCodes.ok;

@@ -104,15 +104,7 @@ export function parseActionQuery(text: string): ActionQuery | null {
     const actions = searchActions.filter(({ title, aliases }) =>
       [title, ...aliases].some((name) => normalize(name) === typed),
     );
-    // The command asks for its options, such as the node in "migrate web-1 to pve2".
-    if (actions.length > 0)
-      return {
-        actions,
-        target: words
-          .slice(count)
-          .join(' ')
-          .replace(/ to(?: .*)?$/i, ''),
-      };
+    if (actions.length > 0) return { actions, target: words.slice(count).join(' ') };
   }
   return null;
 }

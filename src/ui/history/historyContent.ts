@@ -71,7 +71,7 @@ export function historyContent(input: HistoryInput, events: TableSource): PageCo
     blocks: [
       ...(input.runs == null ? [] : [section('runs', historyPageMessages.runsTitle(), input.runs)]),
       ...stateSection(input, entries),
-      liveTable('events', JSON.stringify(filter), events),
+      liveTable('events', JSON.stringify([filter, singleNodeOf(model)?.id]), events),
       ...[
         ...gapNotes(input, entries, 'period'),
         ...gapNotes(input, entries.filter(monitorsNodes), 'users'),

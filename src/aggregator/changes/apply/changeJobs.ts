@@ -89,7 +89,7 @@ export function completionAdvice(
 ): string {
   if (step === 'template')
     return setupMessages.notConverted({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' });
-  return step === 'cipassword' ? setupMessages.loginNotSet({ vmid }) : setupMessages.driveNotMoved({ vmid });
+  return step === 'cipassword' ? setupMessages.loginNotSet({ vmid }) : setupMessages.driveNotMoved();
 }
 
 /** Verifies the password, the removed drive or the conversion of a new guest. The key alone is no proof: a clone inherits a password, and the disks are converted last. */

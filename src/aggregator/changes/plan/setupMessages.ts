@@ -43,7 +43,7 @@ export const setupMessages = defineMessages('documentSetup', {
     'The disks of this template will be empty, so its clones will have no operating system. Import a disk image, or clone an existing template.',
   driveRemoved: "Removed the copy of the template's cloud-init drive.",
   driveNotMoved:
-    'VM {vmid} may still have its cloud-init drive where its template has it. If so, remove that drive in Proxmox. Then apply the entry with "op: ensure".',
+    'The clone may still have its cloud-init drive where its template has it. If so, remove that drive in Proxmox. Then apply the entry with "op: ensure".',
   driveProtected:
     'The template {guest} has its cloud-init drive on {key}. The clone inherits its protection, so the drive cannot be moved. Omit the drive, or turn off the protection of the template.',
   poolLabel: 'pool {name}',

@@ -58,7 +58,6 @@ describe('an action in the search', () => {
     'reboot cluster:prod db': 'guest.reboot 152',
     'mount iso db': 'guest.changeIso 152',
     'cloud-init db': 'guest.editCloudInit 152',
-    'clone db to pve2': 'guest.clone 152',
     'log pve1': 'openNode pve1',
     'backup server': 'open 153',
   };
@@ -76,6 +75,8 @@ describe('an action in the search', () => {
     for (const text of ['start prod', 'stop is:running', 'snapshot web'])
       assert.equal(enter(text), undefined, text);
   });
+
+  it('does not ignore a typed option', () => assert.equal(enter('clone db to pve2'), undefined));
 
   it('does not fall through to a similar name if the named guest does not allow it', () => {
     assert.equal(enter('start web-1'), undefined);
