@@ -19,6 +19,6 @@ export const proxmoxPageMessages = defineMessages('proxmoxPage', {
   containerTemplates: 'Container templates',
   mappings: 'Resource mappings',
   cloudInit: 'Cloud-init password',
-  shell: 'Shell',
+  console: 'Console',
   updates: 'Updates',
 });

@@ -23,7 +23,7 @@ const tabs = {
   containerTemplates: { storage: 'contentVztmpl' },
   mappings: { root: 'resources' },
   cloudInit: { qemu: 'cloudinit' },
-  shell: { node: 'jsconsole' },
+  console: { qemu: 'console', lxc: 'consolejs', node: 'jsconsole' },
   updates: { node: 'apt' },
 } as const;
 

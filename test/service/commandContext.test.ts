@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { mock } from 'node:test';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { enableWrites, type IntentService, startIntentService } from './intentHarness.ts';
 
@@ -82,6 +83,13 @@ describe('the context of a command', () => {
     await flows.run('row.manageInProxmox', undefined, 'Updates');
     assert.match(flows.shown.urls.at(-1) ?? '', /node\/pve2:=tasks:=apt/);
     assert.match(await firstPrompt('guest.reboot'), /^search/);
+  });
+
+  it('leads to the shell in Proxmox if the node refuses one to a token', async () => {
+    show('node:main.lab/pve2');
+    mock.method(flows.context.host, 'notify', async () => 'proxmox', { times: 1 });
+    await flows.run('row.openConsole', undefined);
+    assert.match(flows.shown.urls.at(-1) ?? '', /node\/pve2:=tasks:=jsconsole/);
   });
 
   it('is asked for if the command cannot mean the open guest', async () => {

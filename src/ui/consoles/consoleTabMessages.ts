@@ -8,7 +8,7 @@ export const consoleTabMessages = defineMessages('consoleTab', {
   openingNamed: 'Opening the console of {name}',
   opening: 'Opening…',
   useSsh: 'Use SSH',
-  shellInProxmox: 'Open Shell in Proxmox',
+  openInProxmox: 'Open in Proxmox',
   startButton: 'Start',
   closed: '{reason} Press Enter to reconnect.',
 });

@@ -59,8 +59,7 @@ export async function openConsole(
         await openConsole(context, recordId, display, terminalOptions);
       return;
     }
-    if (target.id.startsWith('node:') && proxmoxRefusals.includes(reason ?? ''))
-      return offerOtherShell(context, target.id, message);
+    if (proxmoxRefusals.includes(reason ?? '')) return offerOtherShell(context, target.id, message);
     if (reason !== 'guest_stopped') throw new UserFacingError(message);
     if (await context.host.notify('warning', message, { start: consoleTabMessages.startButton() }))
       await context.host.runCommand('proxbox.guest.start', target.id);
@@ -82,14 +81,14 @@ export async function chooseConsole(context: FlowContext, argument: unknown): Pr
   if (id !== undefined) await openConsole(context, id, display);
 }
 
-/** Proxmox VE 8 opens no shell for a token, so the error offers the other ways. */
+/** Older versions of Proxmox open no terminal for a token, so the error offers the other ways. */
 async function offerOtherShell({ host }: FlowContext, id: string, message: string): Promise<void> {
   const choice = await host.notify('error', message, {
     ssh: consoleTabMessages.useSsh(),
-    proxmox: consoleTabMessages.shellInProxmox(),
+    proxmox: consoleTabMessages.openInProxmox(),
   });
   if (choice === 'ssh') await host.runCommand('proxbox.row.openSsh', id);
-  if (choice === 'proxmox') await host.runCommand('proxbox.row.openInProxmox', { id, page: 'shell' });
+  if (choice === 'proxmox') await host.runCommand('proxbox.row.openInProxmox', { id, page: 'console' });
 }
 
 function createOpener(
