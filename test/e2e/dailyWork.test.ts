@@ -16,7 +16,7 @@ describe('daily work on one host', function () {
 
   before(async () => {
     simulator = await startSimulator({
-      specs: [homeNodeSpec()],
+      specs: [{ ...homeNodeSpec(), release: '9.2' }],
       healthy: true,
       noActivity: true,
       perNodeAddresses: true,

@@ -25,7 +25,7 @@ import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
-import { vmLabel, vmOnCluster } from '../support/guestLabels.ts';
+import { vmOnCluster } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { attemptOptions, waitMs } from './support/locators.ts';
@@ -220,7 +220,7 @@ describe('changing guests with two-person approval', function () {
     await workbench.runCommand('Proxbox: Show Plan');
     await waitForText(
       await runFrame(),
-      inOrder(runStateMessages.applied(), vmLabel(105, 'old-wiki'), destroyRequestMessages.succeeded()),
+      inOrder(runStateMessages.applied(), 'old-wiki (VM 105)', destroyRequestMessages.succeeded()),
     );
   });
 

@@ -117,8 +117,17 @@ describe('the status bar item in a real extension host', () => {
     const background = (): string | undefined => parts.quorumItem.visibleItem?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
     await vscode.commands.executeCommand('proxbox.quorum.acknowledge');
-    await waitForText(
-      inOrder(quorumAlarmMessages.noQuorum(), '1/3', alarmStatusMessages.acknowledgedCount({ count: 1 })),
+    // The text has no room for this count, because it also counts the advisory about backups.
+    const label = (): string => parts.quorumItem.visibleItem?.accessibilityInformation?.label ?? '';
+    const acknowledged = inOrder(
+      quorumAlarmMessages.noQuorum(),
+      '1/3',
+      alarmStatusMessages.acknowledgedCount({ count: 1 }),
+    );
+    await eventually(
+      'the acknowledgment to be counted',
+      () => acknowledged.test(label()) || undefined,
+      label,
     );
     assert.equal(background(), 'statusBarItem.errorBackground');
     setPower(true);

@@ -17,6 +17,7 @@ const toolInputs: Record<string, Record<string, unknown>> = {
   what_if_data_loss: { cluster: 'lab' },
   maintenance_readiness: { cluster: 'lab', node: 'pve2' },
   ok_to_stop: { cluster: 'lab', node: 'pve2' },
+  read_system_log: { cluster: 'lab', node: 'pve2' },
   explain_alarm: { id: 'unreachable cluster:lab' },
   explain_performance: { cluster: 'lab', vmid: 101 },
   explain_placement: { cluster: 'lab', sid: 'vm:101' },

@@ -1,12 +1,12 @@
 import { guestLabel } from '../../src/contract/guestName.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 
-/** Returns the label that plans and runs use for a VM. */
+/** Returns the label that sentences use for a VM. */
 export function vmLabel(vmid: number, name?: string): string {
   return guestLabel({ kind: 'qemu', vmid, name });
 }
 
-/** Returns the label that plans and runs use for a container. */
+/** Returns the label that sentences use for a container. */
 export function containerLabel(vmid: number, name?: string): string {
   return guestLabel({ kind: 'lxc', vmid, name });
 }

@@ -5,7 +5,7 @@ import { applyBlockerMessages } from '../../src/ui/plans/applyBlockerMessages.ts
 import { planContent } from '../../src/ui/plans/planContent.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
-import { inOrder, vmLabel } from '../support/expectedTexts.ts';
+import { inOrder } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { buildPlan, buildRun, openSession, wireVerdict } from '../unit/ui/changes/support.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';
@@ -140,14 +140,14 @@ describe('plan page', () => {
     await post();
     await shown.page
       .getByRole('link', {
-        name: `${planPageMessages.diffLink()} ${webviewMessages.linkTarget({ target: vmLabel(101, 'guest-101') })}`,
+        name: `${planPageMessages.diffLink()} ${webviewMessages.linkTarget({ target: 'guest-101 (VM 101)' })}`,
       })
       .focus();
     await shown.page.keyboard.press('Enter');
     assert.deepEqual(await last(), input('openDiff', '1'));
     await shown.page
       .getByRole('link', {
-        name: `${planPageMessages.lineLink({ line: 6 })} ${webviewMessages.linkTarget({ target: vmLabel(140, 'web-4') })}`,
+        name: `${planPageMessages.lineLink({ line: 6 })} ${webviewMessages.linkTarget({ target: 'web-4 (VM 140)' })}`,
       })
       .focus();
     await shown.page.keyboard.press('Enter');
@@ -162,7 +162,7 @@ describe('plan page', () => {
     await post();
     await shown.page.locator('#run .framed').waitFor();
     const changes = await texts('.changes strong');
-    assert.deepEqual(changes, [vmLabel(140, 'web-4'), vmLabel(101, 'guest-101'), vmLabel(105, 'guest-105')]);
+    assert.deepEqual(changes, ['web-4 (VM 140)', 'guest-101 (VM 101)', 'guest-105 (VM 105)']);
     assert.match(
       await text('#run .framed'),
       messagePattern(planPageMessages.progress, { done: 1, total: 3 }),
