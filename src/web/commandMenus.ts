@@ -1,5 +1,7 @@
 import * as z from 'zod';
+import { DisposableStore } from '../base/lifecycle.ts';
 import { parseJson } from '../base/parseJson.ts';
+import { waitWithTimeout } from '../base/waitWithTimeout.ts';
 import type { SharedCommandId } from '../contract/commandIds.ts';
 import type { Flow, FlowContext } from '../ui/flows/flowContext.ts';
 import { menuSubject } from '../ui/flows/row/menuSubject.ts';
@@ -25,6 +27,8 @@ const editorCommands = [
   'proxbox.row.openSsh',
   'proxbox.row.openRemoteWindow',
 ];
+
+const firstPollTimeoutMs = 10_000;
 
 const rowSchema = z.object({
   rowId: z.string(),
@@ -78,7 +82,15 @@ async function contextKeys({
   poller,
   netbox,
 }: FlowContext): Promise<Readonly<Record<string, boolean>>> {
-  if (poller.snapshots.length === 0) await poller.refresh();
+  if (poller.snapshots.length === 0) {
+    // The first poll starts only when the stream is connected, which can be after the page has appeared.
+    const listeners = new DisposableStore();
+    const polled = new Promise<void>((resolve) =>
+      listeners.add(poller.onDidChange(() => poller.snapshots.length > 0 && resolve())),
+    );
+    await waitWithTimeout(polled, clock, firstPollTimeoutMs);
+    listeners.dispose();
+  }
   return {
     ...paletteContext(model, clock.now()),
     ...changesContext(poller.snapshots),
