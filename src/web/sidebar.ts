@@ -1,4 +1,5 @@
 import { html, nothing, render, svg, type TemplateResult } from 'lit';
+import { repeat } from 'lit/directives/repeat.js';
 import type { Tone } from '../contract/stateView.ts';
 import { countedAlarms } from '../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../domain/fleet/clusterNames.ts';
@@ -73,6 +74,9 @@ export function mountNavigation(
       count === 0 ? nothing : html` <span class="nav-count ${countTone ?? ''}">${count}</span>`
     }</a>`;
   };
+  // Links come and go, and a focused one must keep its destination.
+  const renderLinks = (links: readonly Link[]) =>
+    repeat(links, ({ address }) => formatAddress(address), renderLink);
   const openCommands = (): void => {
     setOpen(false);
     void showCommands(context);
@@ -81,10 +85,10 @@ export function mountNavigation(
     const pages = pageLinks(context, router.address);
     render(
       html`<p class="product">${logo}${webMessages.product()}</p>
-        ${pages.map(renderLink)}
+        ${renderLinks(pages)}
         <button type="button" @click=${openCommands}>${icon('terminal')}<span class="label">${webMessages.commands()}</span></button>
         <p class="nav-heading">${context.model.clusters().some(({ record }) => record.mode !== 'standalone') ? webMessages.clusters() : commonMessages.nodes()}</p>
-        ${clusterLinks(context, router.address).map(renderLink)}`,
+        ${renderLinks(clusterLinks(context, router.address))}`,
       sidebar,
     );
     const tabs = pages
@@ -95,7 +99,7 @@ export function mountNavigation(
           : link,
       );
     render(
-      html`${tabs.map(renderLink)}<button type="button" aria-expanded=${isOpen()} @click=${() => setOpen(!isOpen())}>${icon('menu')}<span class="label">${webMessages.more()}</span></button>`,
+      html`${renderLinks(tabs)}<button type="button" aria-expanded=${isOpen()} @click=${() => setOpen(!isOpen())}>${icon('menu')}<span class="label">${webMessages.more()}</span></button>`,
       tabBar,
     );
   };
