@@ -80,6 +80,9 @@ describe('daily work in the browser', () => {
       await page.keyboard.press('Control+k');
       await page.keyboard.type('reboot web-1');
       await check('search');
+      // Two clusters have a guest with this name.
+      await page.getByRole('option', { name: searchMessages.choose(), selected: true }).waitFor();
+      await page.keyboard.press('ArrowDown');
       await page.keyboard.press('Enter');
       await confirmation(page, /Reboot.*web-1/);
       await page.keyboard.press('Escape');

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
 import { webMessages } from '../../src/web/webMessages.ts';
+import { eventually } from '../service/harness.ts';
 import { startIntentService } from '../service/intentHarness.ts';
 import { devices, screenFaults } from './consoleHarness.ts';
 
@@ -13,7 +14,8 @@ describe('the manual in the browser', () => {
       await page.goto(`${service.urls[0]}/ui/`);
       await page.getByRole('link', { name: webMessages.openManual() }).click();
       await page.locator('a[href="guide/recovery.html"]').first().click();
-      await page.waitForFunction('document.images[0]?.naturalWidth > 0');
+      await page.waitForURL(/recovery/);
+      await eventually(() => page.evaluate('document.images[0]?.naturalWidth > 0'), Boolean);
       assert.deepEqual(await screenFaults(page, 'manual'), []);
       for (const path of ['manual', 'manual/'])
         assert.equal((await fetch(`${service.urls[0]}/ui/${path}`)).status, 200, path);

@@ -35,6 +35,8 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     const clusters = [{ name: 'frankfurt', endpoints: [{ host: '127.0.0.1', port: 9 }] }];
     const broken = { id: 'frankfurt', name: 'Frankfurt', kind: 'proxmox', enabled: true, clusters };
     workbench = await launchWorkbench({
+      // The manual needs the Markdown preview.
+      hasAllBuiltIns: true,
       viewport: { width: 1024, height: 768 },
       settings: { 'proxbox.connections': [broken] },
     });
