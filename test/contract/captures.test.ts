@@ -12,13 +12,11 @@ import { emptyMetadata } from '../../src/aggregator/collect/model/recordInputs.t
 import { emptyRecords, fleetRecordsSchema } from '../../src/contract/model/fleet.ts';
 import type { PveListName } from '../../src/pve/clusterLists.ts';
 import type { RawRow } from '../../src/pve/values.ts';
+import { haCaptureNames, readHaCapture } from '../support/fixtureFiles.ts';
 import { toListResult } from '../support/listResults.ts';
 import { parseResponse } from '../support/parseResponse.ts';
-import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
 
-/** Recorded Proxmox VE responses. The folder is outside the repository and may be missing. */
-const folder = referenceData('pve-ha/captures/');
-const own = new URL('../support/fixtures/captures/', import.meta.url);
+const threeNodes = new URL('../support/fixtures/captures/three-nodes.json', import.meta.url);
 
 interface Frame {
   readonly time: number;
@@ -57,8 +55,7 @@ const sections = {
   '/cluster/ha/status/manager_status': 'managerStatus',
 } as const;
 
-function replay(file: URL): void {
-  const frames = JSON.parse(readFileSync(file, 'utf8')) as Frame[];
+function replay(frames: readonly Frame[]): void {
   let parts = emptyParts;
   let records = emptyRecords();
   const responses: Record<string, ListResult> = {};
@@ -129,8 +126,9 @@ function check(frame: Frame, records: ReturnType<typeof emptyRecords>, where: st
 }
 
 describe('recorded Proxmox responses', () => {
-  for (const source of [own, folder]) {
-    for (const name of jsonFilesOrSkip(source))
-      it(`${name} is converted to records that match its rows`, () => replay(new URL(name, source)));
-  }
+  it('three-nodes is converted to records that match its rows', () =>
+    replay(JSON.parse(readFileSync(threeNodes, 'utf8'))));
+
+  for (const name of haCaptureNames())
+    it(`${name} is converted to records that match its rows`, () => replay(readHaCapture(name)));
 });

@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { jsonFilesOrSkip, referenceData } from '../support/referenceData.ts';
+import { haCaptureNames, readCompressedFixture, readHaCapture } from '../support/fixtureFiles.ts';
 import { type Row, WorldProbe } from './support/worldProbe.ts';
-
-const folder = referenceData('pve-ha/captures/');
 
 interface Frame {
   rows: Row[];
@@ -90,12 +87,10 @@ describe('simulated payloads', () => {
   });
 
   describe('compared with recorded responses', () => {
-    const files = jsonFilesOrSkip(folder);
-    if (files.length === 0) return;
     const framesOf = (pattern: RegExp): Frame[] =>
-      files
+      haCaptureNames()
         .filter((name) => pattern.test(name))
-        .flatMap((name) => JSON.parse(readFileSync(new URL(name, folder), 'utf8')) as Frame[]);
+        .flatMap((name) => readHaCapture<Frame>(name));
 
     it('the grammar holds for the recorded texts too', () => {
       for (const frame of framesOf(/./)) for (const row of frame.rows) checkGrammar(row);
@@ -155,12 +150,14 @@ describe('simulated payloads', () => {
         ['lab', 'pve1', '8.4'],
         ['prod', 'px-01', '9.2'],
       ] as const) {
-        const calls = JSON.parse(readFileSync(new URL(`../ha-api-calls-${name}.json`, folder), 'utf8')) as {
-          method: string;
-          path: string;
-          params: object;
-          error?: { message: string };
-        }[];
+        const calls = readCompressedFixture<
+          {
+            method: string;
+            path: string;
+            params: object;
+            error?: { message: string };
+          }[]
+        >(`haCalls/${name}`);
         const failing = calls.filter((call) => call.method === 'GET' && call.error !== undefined);
         assert.ok(failing.length >= 2);
         for (const call of failing) assert.equal(message(cluster, node, call.path), call.error?.message);

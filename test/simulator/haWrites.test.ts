@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { itWith, referenceData } from '../support/referenceData.ts';
+import { readCompressedFixture } from '../support/fixtureFiles.ts';
 import { WritingClient } from './support/writingClient.ts';
-
-const folder = referenceData('pve-ha/');
 
 interface RecordedCall {
   readonly method: string;
@@ -62,9 +59,8 @@ describe('writes to simulated HA resources', () => {
   afterEach(() => pve.close());
 
   for (const release of ['8.4', '9.2'] as const) {
-    const file = new URL(`ha-api-calls-${release}.json`, folder);
-    itWith(file)(`${release}: every recorded call gets the recorded answer`, async () => {
-      const calls = (JSON.parse(readFileSync(file, 'utf8')) as RecordedCall[]).filter(
+    it(`${release}: every recorded call gets the recorded answer`, async () => {
+      const calls = readCompressedFixture<RecordedCall[]>(`haCalls/${release}`).filter(
         ({ method, path }) => method !== 'GET' && /^\/cluster\/ha\/resources(\/[^/]+)?$/.test(path),
       );
       assert.ok(calls.length > 10);

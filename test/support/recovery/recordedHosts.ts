@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { brotliDecompressSync } from 'node:zlib';
 import { groupBy } from '../../../src/base/groupBy.ts';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import type { PveParams } from '../../../src/pve/pveClient.ts';
 import { Site } from '../alarmLifecycle/site.ts';
 import { FakeClock } from '../fakeClock.ts';
+import { readCompressedFixture } from '../fixtureFiles.ts';
 
 /** A call and its reply. A read is recorded only if its reply has changed, and a write has `params`. */
 interface Call {
@@ -24,7 +23,6 @@ interface Recording {
   readonly calls: Call[];
 }
 
-const file = new URL('../fixtures/realRecoveries.json.br', import.meta.url);
 /** Returns the guest or the list of jobs that a call is about. */
 const subjectOf = ({ path, params }: Pick<Call, 'path' | 'params'>): string | undefined =>
   /(?<=\/(?:qemu|lxc)\/)\d+|^\/cluster\/backup/.exec(path)?.[0] ?? params?.vmid?.toString();
@@ -51,7 +49,7 @@ export class RecordedHosts {
   #latestWriteMs = 0;
 
   constructor(name: string) {
-    this.#recording = JSON.parse(brotliDecompressSync(readFileSync(file)).toString())[name];
+    this.#recording = readCompressedFixture<Record<string, Recording>>('realRecoveries')[name]!;
     this.enter('before');
     const site = new Site({ nodes: 1, guests: 0, clock: new FakeClock(this.#phase.startMs) });
     site.addSpare({ nodes: 1, guests: 0 });

@@ -1,13 +1,9 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import type { HaEvent } from '../../../src/ha/haEvent.ts';
+import { haCaptureNames, readHaCapture } from '../../support/fixtureFiles.ts';
 import { ClusterSim } from '../../support/haSimulation/clusterSim.ts';
 import { readScenario } from '../../support/haSimulation/scenario.ts';
-import { jsonFilesOrSkip, referenceData } from '../../support/referenceData.ts';
 import { batchesAt, eventsOfFrames, type Frame } from './parseHaLog.ts';
-
-/** Recorded API responses with the daemons' logs. The folder is outside the repository and may be missing. */
-const folder = referenceData('pve-ha/captures/');
 
 type Row = Readonly<Record<string, unknown>>;
 
@@ -15,7 +11,7 @@ type Row = Readonly<Record<string, unknown>>;
 const dummies = /\bvm:(190|401|1001|120)\b/g;
 
 /** The nodes that ran an old release, which the responses do not show. */
-const oldNodes: Readonly<Record<string, readonly string[]>> = { '13-group-to-rule-migration.json': ['pve3'] };
+const oldNodes: Readonly<Record<string, readonly string[]>> = { '13-group-to-rule-migration': ['pve3'] };
 
 function rowsOf(value: unknown): readonly Row[] {
   return Array.isArray(value) ? value : [];
@@ -102,10 +98,10 @@ function sectionsOf(value: unknown, idField: string): Row[] {
 
 describe('recorded logs of the HA daemons', () => {
   // Two captures contain handwritten states and have no log.
-  const files = jsonFilesOrSkip(folder).filter((name) => /^\d/.test(name) && !/^1[89]-/.test(name));
+  const files = haCaptureNames().filter((name) => !/^1[89]-/.test(name));
   for (const file of files)
     it(`${file} replays line by line and ends with the same records`, () => {
-      const frames = JSON.parse(readFileSync(new URL(file, folder), 'utf8')) as Frame[];
+      const frames = readHaCapture<Frame>(file);
       const reported = eventsOfFrames(frames);
       const firstSeconds = reported[0]?.t ?? 0;
       const sim = replay(file, frames, reported);

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
 import { groupBy } from '../../../src/base/groupBy.ts';
 import { parsePastedPbsToken } from '../../../src/contract/config/pbsToken.ts';
 import { passesGroupFilters } from '../../../src/pbs/groupFilter.ts';
@@ -9,26 +8,22 @@ import { parsePbsUpid } from '../../../src/pbs/pbsUpid.ts';
 import { answerBackupServer } from '../../../src/simulator/backupServer/backupServerRoutes.ts';
 import { SimBackupServer } from '../../../src/simulator/backupServer/simBackupServer.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
-import { itWith, referenceData } from '../../support/referenceData.ts';
+import { readCompressedFixture } from '../../support/fixtureFiles.ts';
 
-const folder = referenceData('backup-server/');
 const readers = Object.values(pbsApi);
 
 /** Returns the successful responses of a real server, by the template of their path. */
 function readRecordings(): { template: string; data: unknown }[] {
-  return readdirSync(folder)
-    .filter((name) => name.endsWith('.jsonl'))
-    .flatMap((name) => readFileSync(new URL(name, folder), 'utf8').trim().split('\n'))
-    .map((line) => JSON.parse(line))
-    .filter(({ status }) => status === 200)
-    .map(({ path, body }) => ({
+  return readCompressedFixture<{ path: string; data: unknown }[]>('backupServerReplies').map(
+    ({ path, data }) => ({
       template: path.replace(/\?.*/, '').replace(/^(\/admin\/datastore\/)[^/]+/, '$1{store}'),
-      data: body.data,
-    }));
+      data,
+    }),
+  );
 }
 
 describe('the API of a backup server', () => {
-  itWith(folder)('parses every row that a real server returned', () => {
+  it('parses every row that a real server returned', () => {
     const recordings = readRecordings().filter(({ template }) =>
       readers.some((reader) => reader.template === template),
     );
@@ -40,7 +35,7 @@ describe('the API of a backup server', () => {
     }
   });
 
-  itWith(folder)('is simulated without a field that a real server does not return', () => {
+  it('is simulated without a field that a real server does not return', () => {
     const server = new SimBackupServer('pbs', new FakeClock());
     server.group('main', 'vm/100').snapshots.push({ time: 1, size: 1, fingerprint: 'aa' });
     const sync = { remote: server, remoteStore: 'copy', isPush: true };

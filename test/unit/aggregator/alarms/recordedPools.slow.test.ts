@@ -4,14 +4,11 @@ import { diskAlarmMessages as messages } from '../../../../src/domain/alarms/rul
 import { isJsonObject } from '../../../../src/pve/values.ts';
 import type { AlarmScenario } from '../../../support/alarmSimulation/alarmScenario.ts';
 import {
-  diskRecordings,
   type Replies,
   readRecording,
   useRecordedSites,
 } from '../../../support/alarmSimulation/recordedSite.ts';
-import { itWith } from '../../../support/referenceData.ts';
 
-const it = itWith(diskRecordings);
 const warning = 'zfsPoolUnhealthy warning';
 
 function poolReplies(name: string): Replies {

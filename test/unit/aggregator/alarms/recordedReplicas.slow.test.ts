@@ -6,15 +6,9 @@ import { toClusterSnapshot } from '../../../../src/aggregator/collect/model/toCl
 import { checkPlacement } from '../../../../src/ha/localResources/checkPlacement.ts';
 import { LocalResourceChecker } from '../../../../src/ha/localResources/localResourceChecker.ts';
 import type { AlarmScenario } from '../../../support/alarmSimulation/alarmScenario.ts';
-import {
-  diskRecordings,
-  type Replies,
-  useRecordedSites,
-} from '../../../support/alarmSimulation/recordedSite.ts';
+import { type Replies, useRecordedSites } from '../../../support/alarmSimulation/recordedSite.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
-import { itWith } from '../../../support/referenceData.ts';
 
-const it = itWith(diskRecordings);
 const content = '/nodes/pve2/storage/tank/content';
 const auditor = {
   '/access/permissions': { '/': { 'Sys.Audit': 1, 'VM.Audit': 1, 'Datastore.Audit': 1, 'SDN.Audit': 1 } },

@@ -7,7 +7,6 @@ import { readerOf } from '../../../support/degradedResponses/degrader.ts';
 import { lostByRedaction } from '../../../support/recordings/lostByRedaction.ts';
 import { readRealReplies } from '../../../support/recordings/realReplies.ts';
 import { recordingOf } from '../../../support/recordings/recordingOf.ts';
-import { itWith, referenceData } from '../../../support/referenceData.ts';
 
 const redact = (replies: Parameters<typeof recordingOf>[0], secrets: string[] = []) =>
   redactRecording(recordingOf(replies), secrets);
@@ -185,20 +184,17 @@ describe('the redaction of a recording', function () {
     );
   });
 
-  itWith(referenceData('pve-ha'))(
-    'removes the names from real replies, and keeps what the parsers read',
-    () => {
-      const replies = readRealReplies().filter(
-        ({ path }) => ![undefined, ...unrecordedReaders].includes(readerOf(path)),
-      );
-      assert.ok(replies.length > 100);
-      assert.deepEqual(lostByRedaction(replies), []);
-      assert.deepEqual(
-        JSON.stringify(redact(replies)).match(
-          /.{30}(?:(?<!\d-)pve[1-3]\b|192\.0\.2\.|BC:24:11|vmpool|front end)/gi,
-        ),
-        null,
-      );
-    },
-  );
+  it('removes the names from real replies, and keeps what the parsers read', () => {
+    const replies = readRealReplies().filter(
+      ({ path }) => ![undefined, ...unrecordedReaders].includes(readerOf(path)),
+    );
+    assert.ok(replies.length > 100);
+    assert.deepEqual(lostByRedaction(replies), []);
+    assert.deepEqual(
+      JSON.stringify(redact(replies)).match(
+        /.{30}(?:(?<!\d-)pve[1-3]\b|192\.0\.2\.|BC:24:11|vmpool|front end)/gi,
+      ),
+      null,
+    );
+  });
 });
