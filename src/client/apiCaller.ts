@@ -1,7 +1,9 @@
 import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
 import { parseErrorBody } from '../contract/errorBody.ts';
+import { metaRoutes } from '../contract/metaRoutes.ts';
 import { type AnyRoute, type CallOptions, type RouteCaller, toRouteRequest } from '../contract/routeCall.ts';
+import { hasServerFeature, type ServerFeature } from '../contract/serverFeatures.ts';
 import { parseWire } from '../contract/wireNames.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';
@@ -34,6 +36,11 @@ export const longTimeoutMs = 60_000;
 export function isUnsupportedRoute(error: unknown): boolean {
   if (error instanceof ServerRejectionError) return error.status === 404;
   return toFleetError(error).code === 'unsupported';
+}
+
+/** Asks an aggregator for its version, and returns whether it has a feature. */
+export async function readServerFeature(call: RouteCaller, feature: ServerFeature): Promise<boolean> {
+  return hasServerFeature((await call(metaRoutes.version)).version, feature);
 }
 
 /** Calls the routes of the HTTP contract. See {@link createApiCaller}. */

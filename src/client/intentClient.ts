@@ -75,7 +75,13 @@ import type { PlannedTest, TestRestorePlanRequest } from '../contract/operate/te
 import type { RouteCaller } from '../contract/routeCall.ts';
 import { routePath } from '../contract/routeDefinition.ts';
 import { type AccessClient, createAccessClient } from './accessClient.ts';
-import { createApiCaller, longTimeoutMs, parse, ServerRejectionError } from './apiCaller.ts';
+import {
+  createApiCaller,
+  longTimeoutMs,
+  parse,
+  readServerFeature,
+  ServerRejectionError,
+} from './apiCaller.ts';
 import { EventStreamParser } from './eventStream.ts';
 import type { HttpClient } from './httpClient.ts';
 import { createRollingClient, type RollingClient } from './rollingClient.ts';
@@ -317,19 +323,17 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
     templateCatalog: (cluster, node) =>
       call(guidedChangeRoutes.templateCatalog, { params: { cluster, node }, timeoutMs: longTimeoutMs }),
     async exportDocument(cluster, selection, { isComplete } = {}) {
-      const request = (format?: { baseline: 'true' }) =>
-        call(guidedChangeRoutes.exportDocument, {
-          params: { cluster },
-          query: { ...selection, ...format, ...(isComplete && { complete: 'true' }) },
-          timeoutMs: longTimeoutMs,
-        });
-      try {
-        return (await request({ baseline: 'true' })).text;
-      } catch (error) {
-        // A server before 0.7.0 rejects the parameter.
-        if (!(error instanceof ServerRejectionError) || error.status !== 422) throw error;
-        return (await request()).text;
-      }
+      const hasBaseline = await readServerFeature(call, 'exportBaseline');
+      const { text } = await call(guidedChangeRoutes.exportDocument, {
+        params: { cluster },
+        query: {
+          ...selection,
+          ...(hasBaseline && { baseline: 'true' }),
+          ...(isComplete && { complete: 'true' }),
+        },
+        timeoutMs: longTimeoutMs,
+      });
+      return text;
     },
     guestSettings: (cluster, vmid) =>
       call(guidedChangeRoutes.guestSettings, { params: { cluster, vmid }, timeoutMs: longTimeoutMs }),

@@ -179,6 +179,7 @@ describe('what needs attention, through the aggregator', () => {
       const { store } = connection;
       const alarmsOf = store.alarmsOf.bind(store);
       const older = [
+        mock.getter(connection, 'capabilities', () => ({ version: '0.6.0', fleet: true, ha: true })),
         mock.method(connection, 'read', reject),
         mock.method(store, 'alarmsOf', (key: string | null) => {
           const { advisories: _advisories, ...update } = alarmsOf(key) ?? {};

@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { systemClock } from '../../base/clock.ts';
 import { formatDuration } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
-import { isUnsupportedRoute, ServerRejectionError } from '../../client/apiCaller.ts';
+import { isUnsupportedRoute, readServerFeature, ServerRejectionError } from '../../client/apiCaller.ts';
 import { acknowledgementRoutes } from '../../contract/acknowledgementRoutes.ts';
 import { attentionRoutes } from '../../contract/attentionRoutes.ts';
 import { limitedKeyReason } from '../../contract/clusterLimit.ts';
@@ -89,13 +89,9 @@ export const alarmsCommand = defineCommand<{
   async (server, _args, options) => {
     const { cluster, minSeverity = 'info' } = options;
     const advisories = options.advisories ? 'true' : undefined;
-    const { alarms: all, notChecked } = await readAlarmList(server, timeoutMs, { cluster, advisories }).catch(
-      (error: unknown) => {
-        throw advisories && rejectsAdvisories(error)
-          ? new CommandError(messages.advisoriesUnsupported({ origin: server.origin }))
-          : error;
-      },
-    );
+    if (advisories && !(await readServerFeature(server.call, 'advisoryAlarms')))
+      throw new CommandError(messages.advisoriesUnsupported({ origin: server.origin }));
+    const { alarms: all, notChecked } = await readAlarmList(server, timeoutMs, { cluster, advisories });
     const alarms = all.filter(({ severity }) => isAtLeast(severity, minSeverity));
     const summary = await server.call(queryRoutes.summary, { query: { cluster } });
     const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
@@ -154,21 +150,13 @@ export const acknowledgeCommand = defineCommand<SuppressionOptions>(
   },
 );
 
-/** Returns no alarms for a server before 0.8.0, which rejects the parameter. */
+/** Returns no alarms for a server that has no advisories. */
 export async function readWithAdvisories(
   server: ServerConnection,
   cluster: string | undefined,
 ): Promise<FleetAlarm[]> {
-  try {
-    return (await readAlarmList(server, timeoutMs, { cluster, advisories: 'true' })).alarms;
-  } catch (error) {
-    if (rejectsAdvisories(error)) return [];
-    throw error;
-  }
-}
-
-function rejectsAdvisories(error: unknown): boolean {
-  return error instanceof ServerRejectionError && error.status === 422;
+  if (!(await readServerFeature(server.call, 'advisoryAlarms'))) return [];
+  return (await readAlarmList(server, timeoutMs, { cluster, advisories: 'true' })).alarms;
 }
 
 type SilenceOptions = SuppressionOptions &

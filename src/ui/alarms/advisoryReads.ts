@@ -1,8 +1,8 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { toFleetError } from '../../client/clientError.ts';
 import { type Attention, attentionRoutes } from '../../contract/attentionRoutes.ts';
 import type { RouteCaller } from '../../contract/routeCall.ts';
+import { hasServerFeature } from '../../contract/serverFeatures.ts';
 import { toAdvisories } from '../../domain/advisories/attentionItems.ts';
 import { advisoryMessages } from '../../domain/alarms/advisories/advisoryMessages.ts';
 import { reportsAdvisories } from '../../domain/alarms/reportedAlarms.ts';
@@ -36,7 +36,7 @@ export class AdvisoryReads implements Disposable {
     this.#services = services;
     this.#reads = new ServerReads(services, {
       includes: (id) => objectId === undefined || cluster()?.connection.id === id,
-      read: (call) => readKnownItems(call, cluster()?.record.key),
+      read: (call, version) => readKnownItems(call, version, cluster()?.record.key),
       intervalMs: (value) =>
         intervalsMs[
           value?.isLoading ? 'loading' : value?.notChecked.length === 0 ? 'complete' : 'incomplete'
@@ -115,17 +115,18 @@ export class AdvisoryReads implements Disposable {
   }
 }
 
-async function readKnownItems(call: RouteCaller, cluster: string | undefined): Promise<Attention> {
-  const read = (age: { cached: 'true' } | { maxAgeSeconds: string }) =>
-    call(attentionRoutes.attention, {
-      query: { ...age, ...(cluster !== undefined && { cluster }) },
-      timeoutMs: 30_000,
-    });
-  try {
-    return await read({ cached: 'true' });
-  } catch (error) {
-    // A server before 0.7.0 rejects the parameter.
-    if (toFleetError(error).httpStatus !== 422) throw error;
-    return read({ maxAgeSeconds: '3600' });
-  }
+function readKnownItems(
+  call: RouteCaller,
+  serverVersion: string | null | undefined,
+  cluster: string | undefined,
+): Promise<Attention> {
+  return call(attentionRoutes.attention, {
+    query: {
+      ...(hasServerFeature(serverVersion, 'cachedAttention')
+        ? { cached: 'true' }
+        : { maxAgeSeconds: '3600' }),
+      ...(cluster !== undefined && { cluster }),
+    },
+    timeoutMs: 30_000,
+  });
 }

@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
 import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { reportsAdvisories } from '../../domain/alarms/reportedAlarms.ts';
+import { hasServerFeature } from '../../contract/serverFeatures.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
@@ -61,7 +61,8 @@ async function readPages(
   filters: Readonly<Record<string, string>>,
   pageCount: number,
 ): Promise<HistoryReply> {
-  const query = { ...filters, ...(reportsAdvisories(connection) && { advisories: 'true' as const }) };
+  const hasAdvisories = hasServerFeature(connection.connection.capabilities?.version, 'advisoryAlarms');
+  const query = { ...filters, ...(hasAdvisories && { advisories: 'true' as const }) };
   const page = await asFleetConnection(connection).read(alarmRoutes.alarmHistory, { query });
   if (page.next === null || pageCount <= 1) return page;
   const older = await readPages(connection, { ...filters, before: page.next }, pageCount - 1);

@@ -7,7 +7,7 @@ import { asFleetConnection } from '../asFleetConnection.ts';
 import { PagePoller } from './pagePoller.ts';
 
 export interface ServerReadOptions<T> {
-  read(call: RouteCaller): Promise<T>;
+  read(call: RouteCaller, serverVersion: string | null | undefined): Promise<T>;
   readonly intervalMs: (value: T | null) => number;
   readonly onChange: () => void;
   /** Selects the servers to read. Default: all. */
@@ -88,6 +88,6 @@ export class ServerReads<T> implements Disposable {
     const connection = this.#model.connections.find((candidate) => candidate.id === id);
     if (connection === undefined) throw new Error(`The connection ${id} was removed.`);
     const fleet = asFleetConnection(connection);
-    return this.#options.read((route, options) => fleet.read(route, options));
+    return this.#options.read((route, options) => fleet.read(route, options), fleet.capabilities?.version);
   }
 }

@@ -119,4 +119,18 @@ describe('the intent client', () => {
     void http.streams[1]?.handlers.onText('id: 3\nevent: done\ndata: no json\n\n');
     assert.equal(seen.at(-1), 'broken');
   });
+
+  for (const [version, hasBaseline] of [
+    ['0.6.3', false],
+    ['0.7.0', true],
+    ['0.10.0', true],
+    ['1.0.0', true],
+    ['unknown', true],
+  ] as const)
+    it(`${hasBaseline ? 'asks' : 'does not ask'} version ${version} for the baseline of an export`, async () => {
+      const server = new FakeHttp();
+      server.reply.body = { version, text: 'version: 1' };
+      assert.equal(await createIntentClient(async () => server).exportDocument('lab', {}), 'version: 1');
+      assert.equal(server.requests.at(-1)?.query?.baseline === "true", hasBaseline);
+    });
 });

@@ -1,7 +1,7 @@
 import { dayMs } from '../../../base/units.ts';
 import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
+import { hasServerFeature } from '../../../contract/serverFeatures.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
-import { reportsAdvisories } from '../../../domain/alarms/reportedAlarms.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -13,8 +13,7 @@ export async function dismissAdvisory(context: FlowContext, alarm: Alarm): Promi
   const { model, host, clock } = context;
   const entry = model.clusterEntry(alarm.clusterId ?? '');
   if (entry === undefined || alarm.advisory === undefined) return;
-  // An older server knows only one duration.
-  const hasChoice = reportsAdvisories(entry.connection);
+  const hasChoice = hasServerFeature(entry.connection.connection.capabilities?.version, 'dismissalDuration');
   const chosen = await host.pick(
     (hasChoice ? [30, 1, 7, 90, 365] : [30]).map((count) => ({ label: messages.days({ count }), count })),
     {
