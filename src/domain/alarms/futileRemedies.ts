@@ -23,7 +23,7 @@ export type FutileAttempt = { readonly reason: string } & (
   | { readonly kind: 'freeSpace'; readonly storage: string; readonly node: string | null }
   | {
       readonly kind: 'recoverGuests';
-      /** The guests of which it found no backup. */
+      /** The guests that have no backup, or whose recovery would endanger other backups. */
       readonly vmids: readonly number[];
       /** Whether the plan has a command that attaches a further storage. */
       readonly canAttach: boolean;

@@ -48,6 +48,8 @@ export class Judge {
   #selections = new Map<string, Cause>();
   /** The instances that have been stopped beside their running copy. */
   readonly #retired = new Set<SimGuest>();
+  /** The guests that Proxmox has started beside their copy. A rename does not make that a new fault. */
+  readonly #duplicates = new Set<SimGuest>();
 
   constructor(site: OwnedSite) {
     this.#site = site;
@@ -241,7 +243,9 @@ export class Judge {
       const text = running.map(({ guest, node }) => `${labelOf(guest)} on ${node}`).join(' and ');
       const { story } = this.#site;
       const isReturn =
-        cause === 'proxmox' || (cause === 'proxbox' && story.textsOf('originalStarted').includes(text));
+        cause === 'proxmox' ||
+        (cause === 'proxbox' && running.every(({ guest }) => this.#duplicates.has(guest)));
+      if (cause === 'proxmox') for (const { guest } of running) this.#duplicates.add(guest);
       const wasRetired = running.some(({ guest }) => this.#retired.has(guest));
       story.add(isReturn && !wasRetired ? 'originalStarted' : 'ranTwice', text);
     }

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import { Emitter } from '../../../base/event.ts';
 import { plainText } from '../../../base/text.ts';
 import { hourMs } from '../../../base/units.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
@@ -15,9 +16,11 @@ import type { FleetCollector } from '../../collect/collector.ts';
  * the rules cannot know them in advance.
  */
 const jobRefusals = ['shorter_retention', 'shared_retention', 'other_guest_backups'];
+const taskFailures = ['task_failed', 'proxmox_error'];
+const recoveryRefusals = [...jobRefusals, 'backup_not_found'];
 const lastingReasons: Readonly<Record<string, readonly string[]>> = {
   add_to_backup_job: jobRefusals,
-  backup: ['task_failed', 'proxmox_error'],
+  backup: taskFailures,
   create_backup_job: [...jobRefusals, 'job_exists'],
   enable_backup_job: jobRefusals,
   protect_backups: ['partly_done', 'proxmox_error'],
@@ -26,7 +29,13 @@ const lastingReasons: Readonly<Record<string, readonly string[]>> = {
 const memoryMs = hourMs;
 const maxAttempts = 500;
 
-type StoredAttempt = FutileAttempt & { readonly untilMs: number; readonly storages: string };
+/** The size of a storage on ZFS varies with the use of its pool. */
+const enlargement = 1.05;
+
+type StoredAttempt = FutileAttempt & {
+  readonly untilMs: number;
+  readonly storageSizes: ReadonlyMap<string, number>;
+};
 
 /** Remembers the remedies that have changed nothing, in this process only. */
 export class RemedyAttempts {
@@ -34,6 +43,9 @@ export class RemedyAttempts {
   readonly #changed: (cluster: string) => void;
   readonly #attempts = new Map<string, Map<string, StoredAttempt>>();
   readonly #collector: Pick<FleetCollector, 'records'>;
+  readonly #startFailed = new Emitter<{ readonly cluster: string; readonly vmid: number }>();
+  /** Fires when Proxmox could not start a guest for this process. Polling shows that only up to a minute later. */
+  readonly onDidFailToStart = this.#startFailed.event;
 
   constructor(collector: Pick<FleetCollector, 'records'>, clock: Clock, changed: (cluster: string) => void) {
     this.#collector = collector;
@@ -47,12 +59,18 @@ export class RemedyAttempts {
       ({ untilMs }) => untilMs > nowMs,
     );
     if (recent.length === 0) return recent;
-    const current = this.#backupStoragesOf(cluster);
-    return recent.filter(({ storages }) => storages === current);
+    // A backup storage that was added, mounted or enlarged can remove an obstacle. One that is gone cannot.
+    const current = [...this.#backupStorageSizes(cluster)];
+    return recent.filter(({ storageSizes }) =>
+      current.every(([id, bytes]) => bytes <= (storageSizes.get(id) ?? 0) * enlargement),
+    );
   }
 
   recordStep(cluster: string, { operation, vmid, options, isSuccess, reason, message }: StepResult): void {
-    if (vmid == null || !Object.hasOwn(lastingReasons, operation)) return;
+    if (vmid == null) return;
+    if (operation === 'start' && taskFailures.includes(reason ?? ''))
+      this.#startFailed.fire({ cluster, vmid });
+    if (!Object.hasOwn(lastingReasons, operation)) return;
     const place = placeOf(options);
     const key = `${vmid} ${operation} ${place}`;
     if (lastingReasons[operation]?.includes(reason ?? ''))
@@ -132,27 +150,32 @@ export class RemedyAttempts {
       );
       return;
     }
-    const misses = open.filter(({ findings }) => findings.some(({ code }) => code === 'backup_not_found'));
+    const obstacles = open.flatMap(({ vmid, findings }) =>
+      findings.flatMap(({ code, message }) =>
+        recoveryRefusals.includes(code) ? { vmid, code, message } : [],
+      ),
+    );
+    const refusal = obstacles.find(({ code }) => code !== 'backup_not_found');
     this.#set(
       source,
       'recovery',
-      misses.length === 0 || open.some(({ status }) => status === 'ready')
+      obstacles.length === 0 || open.some(({ status }) => status === 'ready')
         ? null
         : {
             kind: 'recoverGuests',
-            vmids: misses.map(({ vmid }) => vmid),
-            canAttach: attach.some(({ commands }) => commands.length > 0),
-            reason: messages.noBackupFound(),
+            vmids: obstacles.map(({ vmid }) => vmid),
+            canAttach: refusal === undefined && attach.some(({ commands }) => commands.length > 0),
+            reason: refusal === undefined ? messages.noBackupFound() : plainText(refusal.message, 600),
           },
     );
   }
 
-  /** Returns a text that changes when a backup storage is added, mounted or enlarged, which can remove an obstacle. */
-  #backupStoragesOf(cluster: string): string {
-    return (this.#collector.records(cluster)?.storages ?? [])
-      .filter(({ content }) => content.includes('backup'))
-      .map(({ id, maxBytes }) => `${id} ${maxBytes?.toPrecision(2)}`)
-      .join();
+  #backupStorageSizes(cluster: string): Map<string, number> {
+    return new Map(
+      (this.#collector.records(cluster)?.storages ?? [])
+        .filter(({ content }) => content.includes('backup'))
+        .map(({ id, maxBytes }) => [id, maxBytes ?? 0]),
+    );
   }
 
   #set(cluster: string, key: string, attempt: FutileAttempt | null): void {
@@ -162,7 +185,7 @@ export class RemedyAttempts {
       attempts.set(key, {
         ...attempt,
         untilMs: this.#clock.now() + memoryMs,
-        storages: this.#backupStoragesOf(cluster),
+        storageSizes: this.#backupStorageSizes(cluster),
       });
     for (const oldest of [...attempts.keys()].slice(0, -maxAttempts)) attempts.delete(oldest);
     this.#attempts.set(cluster, attempts);

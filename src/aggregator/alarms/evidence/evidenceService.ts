@@ -9,6 +9,7 @@ import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts'
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { type EvidenceTarget, evidenceTargets } from '../../../domain/alarms/evidence/evidenceTargets.ts';
 import { stripConnectionId } from '../../../domain/alarms/fleetAlarms.ts';
+import { vmidOf } from '../../../domain/alarms/guestNames.ts';
 import { evidenceScopeOf } from '../../../domain/alarms/kinds/evidenceScopes.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
@@ -21,7 +22,10 @@ import { EvidenceReader, type EvidenceSources, justFailedMs } from './evidenceRe
 import { NodeVersions } from './nodeVersions.ts';
 
 export interface EvidenceServiceOptions extends Omit<EvidenceSources, 'versions'> {
-  readonly engine: Pick<AlarmEngine, 'model' | 'clusterId' | 'onDidUpdate' | 'onDidChange' | 'setEvidence'>;
+  readonly engine: Pick<
+    AlarmEngine,
+    'model' | 'clusterId' | 'onDidUpdate' | 'onDidChange' | 'setEvidence' | 'attempts'
+  >;
   readonly recorder: Pick<AlarmRecorder, 'store' | 'flush'>;
   readonly collector: Pick<FleetCollector, 'readers' | 'records' | 'apiClient'>;
   readonly logger: Logger;
@@ -79,6 +83,12 @@ export class EvidenceService implements Disposable {
     this.#options = options;
     this.#versions = new NodeVersions({ ...options, store: recorder.store });
     this.#disposables.add(engine.onDidUpdate((update) => this.#track(update)));
+    this.#disposables.add(
+      engine.attempts.onDidFailToStart(({ cluster, vmid }) => {
+        for (const entry of this.#current.get(cluster)?.values() ?? [])
+          if (entry.alarm.guests.some(({ id }) => vmidOf(id) === vmid)) entry.basis = '';
+      }),
+    );
     // Evaluations happen only while the fleet is polled, so an idle aggregator sends nothing.
     this.#disposables.add(
       engine.onDidChange(() => {
