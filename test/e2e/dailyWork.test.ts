@@ -15,8 +15,12 @@ describe('daily work on one host', function () {
   let workbench: Workbench;
 
   before(async () => {
+    const spec = homeNodeSpec();
+    const guests = spec.guests.map((guest) =>
+      guest.name === 'wiki' ? { ...guest, name: 'backup-nginx' } : guest,
+    );
     simulator = await startSimulator({
-      specs: [{ ...homeNodeSpec(), release: '9.2' }],
+      specs: [{ ...spec, guests, release: '9.2' }],
       healthy: true,
       noActivity: true,
       perNodeAddresses: true,
@@ -105,7 +109,7 @@ describe('daily work on one host', function () {
     await cancelConfirmation(/(?=.*nginx).*pihole/s);
   });
 
-  it('confirms an action that is typed into the search', async () => {
+  it('confirms a typed action for the guest with exactly that name', async () => {
     await workbench.runCommand('Proxbox: Search Everything…');
     await workbench
       .quickInput()
@@ -113,10 +117,11 @@ describe('daily work on one host', function () {
       .fill('reboot nginx');
     await workbench
       .quickInput()
-      .locator('.focused', { hasText: /Reboot.*nginx/ })
+      .locator('.focused', { hasText: /Reboot.* nginx/ })
       .waitFor();
+    assert.match(await workbench.quickInput().locator('[data-index="0"]').innerText(), /Reboot.* nginx/);
     await workbench.page.keyboard.press('Enter');
-    await cancelConfirmation(/Reboot.*nginx/);
+    await cancelConfirmation(/Reboot(?!.*backup-nginx).*nginx/);
   });
 
   it("asks for the guest while another guest's terminal is in use", async () => {

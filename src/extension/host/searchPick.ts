@@ -14,8 +14,9 @@ export function showSearchPick(model: FleetModel, options: SearchOptions): Promi
       pick.busy = false;
       pick.keepScrollPosition = activeId !== undefined;
       pick.items = items.map((item) => ({ ...item, alwaysShow: true }));
-      if (activeId !== undefined)
-        pick.activeItems = pick.items.filter(({ hit }) => (hit?.id ?? null) === activeId).slice(0, 1);
+      pick.activeItems = pick.items
+        .filter(({ hit }) => activeId === undefined || (hit?.id ?? null) === activeId)
+        .slice(0, 1);
     },
   });
   const searchValue = (): void => {
@@ -24,6 +25,8 @@ export function showSearchPick(model: FleetModel, options: SearchOptions): Promi
   };
   pick.placeholder = options.placeHolder;
   pick.ignoreFocusOut = true;
+  // Otherwise the editor sorts by how well a label matches the text. The property is missing from its published types.
+  Object.assign(pick, { sortByLabel: false });
   pick.onDidChangeValue(searchValue);
   searchValue();
   return new Promise((resolve) => {

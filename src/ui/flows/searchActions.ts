@@ -17,6 +17,8 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
   if (query === null || (query.target === '' && plain.total > 0)) return plain;
   // Without a name, Enter would act on whichever record is listed first.
   if (query.target === '') return { ...plain, hint: searchMessages.addName() };
+  // The search would take the destination for a filter, and find other guests.
+  if (/\s(?:to|as|from)(?:\s|$)/i.test(query.target)) return { ...plain, hint: searchMessages.onlyName() };
   const target =
     query.target
       .toLowerCase()

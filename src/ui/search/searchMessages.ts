@@ -8,6 +8,7 @@ export const searchMessages = defineMessages('search', {
   searchingAddress: 'Searching for this address…',
   addressProgress: 'Searching IP addresses ({scanned} of {total} guests scanned).',
   choose: 'Type a name, or select an entry below.',
+  onlyName: 'Type only the action and the name. The next step asks for the other details.',
   addName: 'Add the name of a guest, node or storage to run this action.',
   action: '{action}: {subject}',
   console: 'Open Console',

@@ -76,7 +76,9 @@ describe('an action in the search', () => {
       assert.equal(enter(text), undefined, text);
   });
 
-  it('does not ignore a typed option', () => assert.equal(enter('clone db to pve2'), undefined));
+  it('neither ignores a typed destination nor takes it for a filter', () => {
+    for (const text of ['clone db to pve2', 'migrate db to pve1']) assert.equal(enter(text), undefined, text);
+  });
 
   it('does not fall through to a similar name if the named guest does not allow it', () => {
     assert.equal(enter('start web-1'), undefined);
