@@ -126,6 +126,15 @@ describe('a row menu omits operations that do not apply', () => {
       `shutdown reboot stop ${alwaysOffered}`,
     );
   });
+  it('but offers an HA guest the same restores as any other guest', () => {
+    const fleet = { ...buildFleet('prod'), guests: [buildGuest(150)], resources: [buildResource(150)] };
+    const { model, clock } = openModel({ demo: fleet });
+    const row = createFleetTree(model, clock).row('ha:demo.prod/vm:150');
+    const commands = menuCommands('view/item/context', treeContext(row));
+    for (const command of ['restoreBackup', 'testRestore'])
+      assert.ok(commands.includes(`proxbox.guest.${command}`), command);
+  });
+
   it('offers Unlock on both rows of a locked guest, and only the HA commands that the cluster supports', () => {
     const { model, clock } = openModel({
       demo: {

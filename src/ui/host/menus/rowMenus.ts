@@ -209,9 +209,9 @@ export const submenus: Readonly<
     label: menuMessages.manage(),
     items: [
       ...guestOperations('manage'),
-      item('guest.restoreBackup', '3_operate@1', withStorage('cluster|guest'), trusted, writes),
+      item('guest.restoreBackup', '3_operate@1', withStorage('cluster|guest|ha'), trusted, writes),
       item('cluster.recoverGuests', '3_operate@2', withStorage('cluster'), trusted, writes),
-      item('guest.testRestore', '3_operate@2', withStorage('guest'), trusted, writes),
+      item('guest.testRestore', '3_operate@2', guests(without('noCreation'), 'noCreation'), trusted, writes),
       item('alarm.silence', '4_alarms', guests()),
       item('guest.delete', '5_delete', guests(), trusted, writes),
       item('rollingUpdate.start', '2_update', clustered('cluster'), writes),
