@@ -149,6 +149,16 @@ describe('uploads', () => {
     assert.equal((await upload(file, {}, 1)).state, 'succeeded');
   });
 
+  it('names the file of a canceled upload in the history, and does not call it a failure', async () => {
+    await start();
+    await service.request('mira', 'DELETE', `/uploads/${(await begin()).upload_id}`);
+    const { events } = JSON.parse((await service.request('mira', 'GET', '/fleet/history?kind=action')).text);
+    assert.partialDeepStrictEqual(
+      events.find(({ detail }: { detail: string }) => detail === 'upload'),
+      { result: 'skipped', settings: [{ after: 'local:iso/test.iso' }] },
+    );
+  });
+
   it("reports the failure of Proxmox's task", async () => {
     await start();
     Object.assign(world().volumes.storage('local') ?? {}, { content: 'import' });

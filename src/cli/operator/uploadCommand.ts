@@ -61,7 +61,7 @@ export const uploadCommand = defineCommand<Options>(
       cluster,
     });
     const hint = await uploadHint(file, filename).catch(explainFileError);
-    if (hint !== null) printNotes([hint]);
+    if (hint !== null) printNotes(hint);
     await confirmOnCluster(server, cluster, uploadPromptMessages.upload(), [summary], options);
     const upload = await send(server, file, { cluster, storage, node, filename, checksum });
     printResult(options, upload, () => [upload.message ?? upload.state]);

@@ -41,7 +41,7 @@ export function whoText(entry: HistoryEntry): string {
 
 /** Returns what was changed: "memory 4 GiB → 8 GiB", "Snapshot". */
 export function describeChange({ kind, detail, settings, node, targetNode }: HistoryEntry): string {
-  if (detail && listActions.some((action) => detail.startsWith(`${action}_`)))
+  if (detail === 'upload' || (detail && listActions.some((action) => detail.startsWith(`${action}_`))))
     return messages.actionWithValues({
       action: actionLabel(detail),
       values: plainText(settings?.[0]?.after ?? '', 300),

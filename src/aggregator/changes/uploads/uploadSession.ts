@@ -253,7 +253,7 @@ export class UploadSession implements PendingWrite {
     this.#transfer?.dispose();
     await journal
       .complete(this.id, {
-        result: state === 'cancelled' ? 'failed' : state,
+        result: state === 'cancelled' ? 'skipped' : state,
         message,
         outcome: { upid, sha256, message },
       })

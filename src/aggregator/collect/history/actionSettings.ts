@@ -11,10 +11,11 @@ const settingActions: ReadonlySet<string | null> = new Set(
     .map((name) => `operate_${name}`),
 );
 
-/** Returns the values that a journaled action set outside a guest's configuration: its pool, HA, the write settings, or the volumes of a request. */
+/** Returns the values that a journaled action set outside a guest's configuration: its pool, HA, the write settings, or the volumes of a request or an upload. */
 export function actionSettings({ action, details }: AuditEntry): SettingChange[] {
   if (!isJsonObject(details)) return [];
   if (isListAction(details.action)) return [{ key: 'volumes', after: toText(details.volumes) }];
+  if (action === 'upload') return [{ key: 'volumes', after: toText(details.volume) }];
   if (settingActions.has(action))
     return textEntries(details.options)
       .filter(([key]) => !/digest|^expected/.test(key))
