@@ -17,7 +17,7 @@ import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
-import { containerLabel, vmLabel } from '../support/guestLabels.ts';
+import { containerTitle, vmTitle } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { answerRowPicker } from './support/answerRowPicker.ts';
@@ -28,7 +28,7 @@ import { waitForTerminalText } from './support/waitForTerminalText.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
 const maxSteps = 3;
-const netbox = containerLabel(251, 'netbox');
+const netbox = containerTitle(251, 'netbox');
 
 /**
  * Each job starts at the row of a guest, node or cluster. A step is one selection in a menu or list, or one answer to
@@ -145,7 +145,7 @@ describe('everyday jobs, started from a row of the tree', function () {
     Object.assign(guest(250), { status: 'stopped', startedAtMs: null });
     await expectState('tools (CT 250)', guestStateMessages.stoppedUnexpectedly());
     await menu('tools (CT 250)', 'Start Guest');
-    await expectNotification(inOrder(`${containerLabel(250, 'tools')}: ${guestOperationMessages.started()}`));
+    await expectNotification(inOrder(`${containerTitle(250, 'tools')}: ${guestOperationMessages.started()}`));
     await expectState('tools (CT 250)', guestStateMessages.running());
   });
 
@@ -204,7 +204,7 @@ describe('everyday jobs, started from a row of the tree', function () {
       haCommandMessages.recover(),
     );
     await expectNotification(
-      inOrder(`${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}`),
+      inOrder(`${vmTitle(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}`),
     );
   });
 

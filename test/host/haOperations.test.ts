@@ -6,7 +6,8 @@ import { operations } from '../../src/contract/operate/operations.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { haCommandMessages } from '../../src/ui/flows/operations/haCommandMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
-import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
+import { inOrder, startsWith } from '../support/expectedTexts.ts';
+import { vmTitle } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, eventually, setConnections, withStubbedPrompt } from './support/access.ts';
 import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
@@ -51,7 +52,7 @@ describe('HA operations in a real extension host', () => {
       [haCommandMessages.noGroup()],
       operations.add_to_ha.title,
     );
-    assert.deepEqual(added.slice(1), [`${vmLabel(150, 'scratch')}: ${haStepMessages.added()}\n`]);
+    assert.deepEqual(added.slice(1), [`${vmTitle(150, 'scratch')}: ${haStepMessages.added()}\n`]);
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );
@@ -62,12 +63,12 @@ describe('HA operations in a real extension host', () => {
       removed[0] ?? '',
       startsWith(
         messagePattern(haImpactMessages.confirmQuestion, {
-          action: haImpactMessages.removeFromHa({ subject: vmLabel(150, 'scratch') }),
+          action: haImpactMessages.removeFromHa({ subject: vmTitle(150, 'scratch') }),
         }),
         stops,
       ),
     );
-    assert.equal(removed[1], `${vmLabel(150, 'scratch')}: ${haStepMessages.removed()}\n`);
+    assert.equal(removed[1], `${vmTitle(150, 'scratch')}: ${haStepMessages.removed()}\n`);
     await eventually(
       'the resource to be removed',
       () => parts.services.model.resource('ha:ha.lab/vm:150') === undefined || undefined,
@@ -79,7 +80,7 @@ describe('HA operations in a real extension host', () => {
     const picks = ['ci-runner-2 (VM 111)', 'nas'];
     const shownMessages = await runCommand('proxbox.guest.moveDisk', guests, { picks });
     assert.deepEqual(shownMessages, [
-      `${vmLabel(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,
+      `${vmTitle(111, 'ci-runner-2')}: ${guestOperationMessages.diskMoved({ disk: 'scsi0', storage: 'nas' })}\n`,
     ]);
     const diskOf = (vmid: number) => world().guests.get(vmid)?.config.get('scsi0')?.split(':')[0];
     assert.deepEqual([diskOf(110), diskOf(111)], ['local-zfs', 'nas']);
@@ -107,7 +108,7 @@ describe('HA operations in a real extension host', () => {
     );
     assert.equal(
       shownMessages[1],
-      `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
+      `${vmTitle(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
     );
     assert.equal(world().guests.get(104)?.status, 'running');
   });
@@ -144,8 +145,8 @@ describe('HA operations in a real extension host', () => {
       ),
     );
     assert.deepEqual(shownMessages, [
-      haCommandMessages.recoverQuestion({ guests: vmLabel(101, 'web-1') }),
-      haCommandMessages.alreadyRecovered({ guests: vmLabel(101, 'web-1') }),
+      haCommandMessages.recoverQuestion({ guests: vmTitle(101, 'web-1') }),
+      haCommandMessages.alreadyRecovered({ guests: vmTitle(101, 'web-1') }),
     ]);
   });
 });

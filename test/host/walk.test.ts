@@ -23,7 +23,8 @@ import { operationCommandMessages } from '../../src/ui/flows/operations/operatio
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
-import { inOrder, startsWith, vmLabel } from '../support/expectedTexts.ts';
+import { inOrder, startsWith } from '../support/expectedTexts.ts';
+import { vmLabel, vmTitle } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, extensionId, openTabs, setConnections } from './support/access.ts';
 import { runCommand, typedInTerminals } from './support/scriptedCommands.ts';
@@ -231,7 +232,7 @@ describe("an operator's day", function () {
     );
     assert.equal(
       shownMessages[1],
-      `${vmLabel(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
+      `${vmTitle(104, 'cad-licence')}: ${haStepMessages.stateSet({ state: 'started' })}\n`,
     );
   };
 

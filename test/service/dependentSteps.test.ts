@@ -93,7 +93,7 @@ describe('steps that depend on earlier ones', () => {
         'tag=20',
       ]);
       assert.equal(status, 'running');
-      assert.equal(runTitle(result), 'Clone VM 4000 (g-4000)');
+      assert.equal(runTitle(result), 'Clone g-4000 (VM 4000)');
     });
 
     it('leave a clone stopped if its network cannot be set, and name what is left', async () => {

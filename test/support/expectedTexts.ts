@@ -1,5 +1,4 @@
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
-import { formatGuestLabel } from '../../src/ui/changes/planText.ts';
 import { patternSequence } from './patternSequence.ts';
 
 /** Builds the composite texts and patterns that the editor and browser tests look for. */
@@ -24,9 +23,4 @@ export function quorateText(votes: number, margin?: number): string {
   return margin === undefined
     ? state
     : quorumStateMessages.withMargin({ state, margin: quorumStateMessages.margin({ count: margin }) });
-}
-
-/** Returns the label of a VM in plans, runs and notifications. */
-export function vmLabel(vmid: number, name: string): string {
-  return formatGuestLabel({ kind: 'qemu', vmid, name });
 }

@@ -7,6 +7,7 @@ import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { type IntentRun, runSchema } from '../../contract/intent/run.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { itemLabel, operationName } from '../../ui/changes/operationText.ts';
+import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import {
   isItemFinished,
   isItemSuccessful,
@@ -100,7 +101,12 @@ export async function executeRun(
 export function runLines({ results }: IntentRun): string[] {
   return tableLines(
     messages.runColumns(),
-    results.map((item) => [itemLabel(item), operationName(item.op), runItemState(item).label, item.message]),
+    results.map((item) => [
+      itemLabel(item, formatGuestLabel),
+      operationName(item.op),
+      runItemState(item).label,
+      item.message,
+    ]),
   );
 }
 
@@ -113,7 +119,10 @@ function progressText(run: IntentRun): string | null {
       total: run.results.length,
     }),
     ...active.map((item) =>
-      joinSentences(itemLabel(item), item.progress === null ? null : formatPercent(item.progress)),
+      joinSentences(
+        itemLabel(item, formatGuestLabel),
+        item.progress === null ? null : formatPercent(item.progress),
+      ),
     ),
     waitingMessage(run),
   ]

@@ -8,6 +8,7 @@ import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { routes } from '../../contract/routes.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { runTitle } from '../../ui/changes/operationText.ts';
+import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { runState } from '../../ui/changes/runStates.ts';
 import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -133,7 +134,7 @@ export const runsCommand = defineCommand(
         list.runs.map((run) => [
           terminalWidth() === null ? run.run_uuid : shortRunId(run.run_uuid),
           [
-            runTitle(run) ?? messages.applyRun({ count: run.results.length }),
+            runTitle(run, formatGuestLabel) ?? messages.applyRun({ count: run.results.length }),
             messages.runOrigin({
               cluster: run.cluster ?? '?',
               user: run.actor ?? '?',

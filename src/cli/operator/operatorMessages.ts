@@ -146,7 +146,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   prunedBackupColumns: 'BACKUP,REMOVED BY RUN,DUE',
   requestInstead: 'This change needs approval. Create a request?',
   yesOption: 'do not ask for confirmation',
-  confirmOption: 'identify the guest here instead of at the prompt',
+  confirmOption: 'type the confirmation here instead of at the prompt',
   previewOption: 'print the consequences without changing anything',
   noConsequences: 'No effect on failover, backups, replication or addresses is predicted.',
   dryRunOption: 'print the steps without running them',

@@ -82,12 +82,17 @@ export function activeRunRows(
   });
 }
 
+function itemName(item: IntentRun['results'][number]): string {
+  return `${operationName(item.op)} ${itemLabel(item)}`.trim();
+}
+
 function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListRow {
   const { connectionId } = snapshot;
   const state = runState(run);
   const cluster = plainText(snapshot.clusterNameOf(run.cluster ?? ''), 60);
   const count = run.results.length;
-  const operation = runTitle(run);
+  const [first] = run.results;
+  const operation = runTitle(run) ?? (count === 1 && first !== undefined ? itemName(first) : null);
   const label =
     operation === null
       ? activityMessages.applyRun({ count, cluster })
@@ -113,18 +118,18 @@ function runRow(snapshot: ChangesSnapshot, run: IntentRun, nowMs: number): ListR
     children: run.results.map((item): ListRow => {
       const { state: itemState, message, upid } = itemStatus(item, snapshot);
       const task = taskOfRequest(connectionId, { cluster: run.cluster, upid });
-      const name = `${operationName(item.op)} ${itemLabel(item)}`;
+      const name = itemName(item);
       const itemMessage = plainText(message ?? '', 200);
       return {
         id: `item/${connectionId}/${run.run_uuid}/${item.index}`,
-        label: name.trim(),
+        label: name,
         ...descriptionAndTooltip(
-          name.trim(),
+          name,
           [stateFact(itemState), itemMessage],
           itemMessage === '' ? itemState.explanation : '',
         ),
         state: itemState,
-        accessibleLabel: `${name.trim()}, ${itemState.label}${itemMessage === '' ? '' : `, ${itemMessage}`}`,
+        accessibleLabel: `${name}, ${itemState.label}${itemMessage === '' ? '' : `, ${itemMessage}`}`,
         contextValue: 'runItem',
         children: [],
         isExpanded: false,

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import { actsOn, isOperationName, operations } from '../../contract/operate/operations.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
-import { formatGuestLabel } from './planText.ts';
+import { formatGuestTitle } from './planText.ts';
 import { runStateMessages } from './runStateMessages.ts';
 import { isItemFinished, isItemSuccessful, runItemState } from './runStates.ts';
 
@@ -16,17 +16,17 @@ const changeNames = {
 } as const;
 
 /** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
-export function runTitle({
-  results,
-  drain_node: drainedNode,
-}: Pick<IntentRun, 'results' | 'drain_node'>): string | null {
+export function runTitle(
+  { results, drain_node: drainedNode }: Pick<IntentRun, 'results' | 'drain_node'>,
+  formatGuest = formatGuestTitle,
+): string | null {
   if (drainedNode != null) return runStateMessages.drainTitle({ node: plainText(drainedNode, 63) });
   const [firstItem] = results;
   if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
-  if (createsOneGuest(results)) return runTitle({ results: [firstItem] });
+  if (createsOneGuest(results)) return runTitle({ results: [firstItem] }, formatGuest);
   const count = countSubjects(results);
   const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
-  const subject = count === 1 ? itemLabel(firstItem) : formatCount({ count });
+  const subject = count === 1 ? itemLabel(firstItem, formatGuest) : formatCount({ count });
   const [first = '', second, third] = new Set(
     results.flatMap(({ op }) =>
       isOperationName(op) ? [operations[op].shortTitle ?? operationName(op)] : [],
@@ -44,14 +44,14 @@ export function operationName(op: RunItem['op']): string {
 type ItemSubject = Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>;
 
 /** Formats the subject of a run item: "VM 105 (db-01)", "Node pve1", "Rule web-apart" or "HA". */
-export function itemLabel(item: ItemSubject): string {
+export function itemLabel(item: ItemSubject, formatGuest = formatGuestTitle): string {
   if (actsOn(item.op, 'cluster')) return 'HA';
   if (actsOn(item.op, 'group')) return changeTextMessages.group({ name: plainText(item.name ?? '', 100) });
   if (actsOn(item.op, 'rule')) return changeTextMessages.rule({ name: plainText(item.name ?? '', 100) });
   if (actsOn(item.op, 'job')) return changeTextMessages.job({ name: plainText(item.name ?? '', 64) });
   return isNodeItem(item)
     ? changeTextMessages.node({ name: plainText(item.node ?? '', 63) })
-    : formatGuestLabel(item);
+    : formatGuest(item);
 }
 
 /**
@@ -80,7 +80,9 @@ export function operationResultText({ results }: Pick<IntentRun, 'results'>, act
     failed === undefined ? null : itemResultText(failed),
     otherFailed.length === 0
       ? null
-      : runStateMessages.alsoNotCompleted({ names: [...new Set(otherFailed.map(itemLabel))].join(', ') }),
+      : runStateMessages.alsoNotCompleted({
+          names: [...new Set(otherFailed.map((item) => itemLabel(item)))].join(', '),
+        }),
     canceled === 0 ? null : runStateMessages.stepsCanceled({ count: canceled }),
   ]
     .filter((part) => part !== null)
@@ -114,7 +116,7 @@ function isNodeItem({ op, kind, vmid, node }: ItemSubject): boolean {
 
 /** Counts the distinct guests or nodes of a run. */
 function countSubjects(results: IntentRun['results']): number {
-  return new Set(results.map(itemLabel)).size;
+  return new Set(results.map((item) => itemLabel(item))).size;
 }
 
 function itemResultText(item: RunItem): string {

@@ -6,7 +6,7 @@ import { type OperationName, operations } from '../../contract/operate/operation
 import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
-import { formatGuestLabel } from '../changes/planText.ts';
+import { formatGuestTitle } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
 import { haImpact, migrationDowntime } from './haImpact.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
@@ -47,7 +47,7 @@ const largeBatchThreshold = 10;
 /** Returns the label of a single guest, or the number of guests. */
 export function guestsLabel([first, ...others]: readonly Omit<ConfirmedGuest, 'haManaged'>[]): string {
   return first !== undefined && others.length === 0
-    ? formatGuestLabel(first)
+    ? formatGuestTitle(first)
     : runStateMessages.guestCount({ count: others.length + 1 });
 }
 
@@ -76,7 +76,7 @@ export function operationConfirmation(
     ...sideEffects,
   ];
   if (guests.length > 1) {
-    lines.push('', ...guests.slice(0, maxListed).map((guest) => formatGuestLabel(guest)));
+    lines.push('', ...guests.slice(0, maxListed).map((guest) => formatGuestTitle(guest)));
     if (guests.length > maxListed)
       lines.push(changeTextMessages.andMore({ count: guests.length - maxListed }));
   }

@@ -5,7 +5,7 @@ export const riskMessages = defineMessages('changeRisk', {
   protectionOff: 'Protection will be turned off, so the guest and its disks can be deleted.',
   platform: '{name} will change from {before} to {after}. Check that the installed system can run with that.',
   hostDevice:
-    '{name} will change from {before} to {after}. The VM loses a device that is removed, and starts only on a node that has its mappings.',
+    '{name} will change from {before} to {after}. The VM can then use only the devices that it lists, and starts only on a node that has their mappings.',
   consoleShell: 'The console will open a root shell without asking for a password.',
   cpuUpgrade: 'The VM will not start on a node whose CPU does not support {after}.',
   memory:

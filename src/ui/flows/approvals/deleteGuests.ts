@@ -1,4 +1,4 @@
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess } from '../operations/clusterAccess.ts';
@@ -21,7 +21,7 @@ export async function deleteGuests(context: FlowContext, guestIds: readonly stri
       kind === 'lxc' ? 'intent_delete_lxc' : 'intent_delete_vm',
     );
     if (access === null) return;
-    const title = messages.deleteTitle({ guest: formatGuestLabel(guest) });
+    const title = messages.deleteTitle({ guest: formatGuestTitle(guest) });
     if (!(await submitRequest(context, access, { cluster: access.cluster, vmid, node, kind }, title))) return;
   }
 }

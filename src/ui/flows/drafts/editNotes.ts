@@ -1,6 +1,6 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { maxNotesLength } from '../../../contract/intent/options/valueSchemas.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import type { EditableText } from '../../host/host.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -18,7 +18,7 @@ export function editNotes(context: FlowContext, guestId: string): Promise<void> 
 }
 
 function editableNotes(context: FlowContext, edited: EditedGuest): EditableText {
-  const guest = formatGuestLabel(edited.guest);
+  const guest = formatGuestTitle(edited.guest);
   // The version that the user last saw, which is used to detect concurrent edits.
   let baseline = edited.settings.description;
   return {

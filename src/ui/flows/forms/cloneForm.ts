@@ -3,7 +3,7 @@ import type { FormOption } from '../../../contract/form.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationName, operations } from '../../../contract/operate/operations.ts';
-import { formatGuestLabel, formatGuestTitle } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { creationMessages as messages } from '../../drafts/creationMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';
 import { firstNicOf, type Membership, membershipEntry } from '../../drafts/newGuest.ts';
@@ -105,7 +105,7 @@ function hasSettings({ link, address, pool, ha }: Clone): boolean {
 
 async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promise<FormPlan> {
   const { name, link, shouldStart } = clone;
-  const label = formatGuestLabel(guest);
+  const label = formatGuestTitle(guest);
   const steps = cloneSteps(guest, clone);
   const notices: PlanNotice[] = await checkSteps(target, steps, {
     vmid_taken: 'vmid',

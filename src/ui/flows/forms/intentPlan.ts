@@ -2,6 +2,7 @@ import { plainText } from '../../../base/text.ts';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import type { AccessNeed } from '../../../contract/access/clusterAccess.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
+import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Block } from '../../../contract/page.ts';
@@ -49,8 +50,17 @@ export function findingNotice(
 ): PlanNotice {
   const tone = verdict === 'permitted' ? 'neutral' : verdict === 'warning' ? 'warn' : 'fail';
   // The document is generated, so only an older server finds it invalid.
-  const text = code === 'payload_invalid' ? draftMessages.serverTooOld() : plainText(message, 400);
+  const text =
+    code === 'payload_invalid' ? draftMessages.serverTooOld() : withFormLabels(plainText(message, 400));
   return { tone, text, field: tone === 'neutral' ? undefined : field };
+}
+
+/** Replaces the names that documents use for options, such as `cloud_init.ssh_keys`, with their labels in the form. */
+function withFormLabels(text: string): string {
+  return text.replace(
+    /^[a-z]+(?:[._][a-z\d]+)+(?= )/,
+    (name) => (optionOfField('qemu', name) ?? optionOfField('lxc', name))?.formLabel ?? name,
+  );
 }
 
 /** Returns the notice that offers the rights for a need. */

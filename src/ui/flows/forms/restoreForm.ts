@@ -2,7 +2,7 @@ import { joinSentences } from '../../../base/text.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import type { ListedBackup, RestorePreview } from '../../../contract/operate/restore.ts';
 import { levelFor } from '../../access/accessButton.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { planHeading, summaryFacts } from '../../drafts/planSummary.ts';
 import type { Form, FormPlan } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
@@ -37,7 +37,7 @@ export const loadRestoreForm: FormLoader = async (context, subject) => {
     // The user has selected a renumbered guest's backup, and must not be led to overwrite the guest with its old VMID.
     if (backup.owner?.vmid != null) return null;
     const guest = model.guest(model.guestId(clusterId, backup.vmid ?? 0));
-    return guest?.kind === backup.kind ? formatGuestLabel(guest) : null;
+    return guest?.kind === backup.kind ? formatGuestTitle(guest) : null;
   };
   let preview: RestorePreview | null = null;
   const prepare = async (restore: Restore | null): Promise<RestorePreview | null> => {
@@ -53,7 +53,7 @@ export const loadRestoreForm: FormLoader = async (context, subject) => {
     subtitle: formMessages.onCluster({
       subject:
         (backups.some((backup) => backup.owner) ? null : existingGuest(newest)) ??
-        formatGuestLabel({ ...newest, name: null }),
+        formatGuestTitle({ ...newest, name: null }),
       cluster: target.cluster,
     }),
     submitLabel: messages.restoreButton(),
@@ -85,7 +85,7 @@ function planRestore(
   const { context, access } = target;
   const { backup, shouldOverwrite, shouldStart } = restore;
   const { vmid, node, name, storage, findings } = preview;
-  const label = formatGuestLabel({ kind: backup.kind, vmid, name });
+  const label = formatGuestTitle({ kind: backup.kind, vmid, name });
   const guest = existingGuest ?? label;
   const effect = shouldOverwrite
     ? messages.overwriteDetail()
@@ -152,7 +152,7 @@ function runRestore(
       ...(restore.shouldStart ? [{ operation: 'start', guest_from: 0, name } as const] : []),
     ],
     progressTitle: operations.restore.progressTitle,
-    targetLabel: formatGuestLabel(guest),
+    targetLabel: formatGuestTitle(guest),
     isCancellable: true,
     async report({ results }, summary) {
       if (results.some(({ outcome }) => outcome !== 'done')) return false;

@@ -1,7 +1,7 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
 import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { editLines } from '../../drafts/editLines.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import type { GuestTab } from '../../guest/guestContent.ts';
@@ -23,7 +23,7 @@ export async function returnToGuest(
     changes.some(({ key }) => optionsOfKey('qemu', key)[0]?.formSection === 'cloudInit');
   const text = joinSentences(
     messages.edited({
-      guest: formatGuestLabel(guest),
+      guest: formatGuestTitle(guest),
       changes: plainText(editLines(changes).join(', '), 200),
     }),
     run.results.some(({ outcome }) => outcome === 'waits_for_restart') ? messages.editedPending() : null,

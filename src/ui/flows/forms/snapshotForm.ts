@@ -3,7 +3,7 @@ import { groupBy } from '../../../base/groupBy.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { snapshot as declaration } from '../../../contract/operate/guest/snapshots.ts';
 import { removalDateIn, withRemovalDate } from '../../../domain/snapshots/removalDate.ts';
-import { formatGuestLabel } from '../../changes/planText.ts';
+import { formatGuestTitle } from '../../changes/planText.ts';
 import { isRunSuccessful } from '../../changes/runStates.ts';
 import { planHeading, summaryFacts } from '../../drafts/planSummary.ts';
 import { optional, wholeNumber } from '../../drafts/settingInputs.ts';
@@ -67,7 +67,7 @@ export const loadSnapshotForm: FormLoader = async (context, subject, presets) =>
 function labelOf(guests: readonly Guest[]): string {
   const [first] = guests;
   return first !== undefined && guests.length === 1
-    ? formatGuestLabel(first)
+    ? formatGuestTitle(first)
     : operationCommandMessages.guestCount({ count: guests.length });
 }
 
@@ -149,7 +149,7 @@ async function planSnapshot(
     summaryFacts([
       [
         messages.guests({ count: guests.length }),
-        formatNameList(guests.map(formatGuestLabel), maxListedGuests),
+        formatNameList(guests.map(formatGuestTitle), maxListedGuests),
       ],
       [messages.content(), snapshot.includesRam ? messages.withRam() : messages.disksOnly()],
       [messages.removeAfter(), snapshot.removalDate],

@@ -5,7 +5,7 @@ import { activityMessages } from '../../../../src/ui/activity/activityMessages.t
 import { activityRows } from '../../../../src/ui/activity/activityRows.ts';
 import { destroyRequestMessages } from '../../../../src/ui/changes/destroyRequestMessages.ts';
 import { operationName } from '../../../../src/ui/changes/operationText.ts';
-import { formatGuestLabel } from '../../../../src/ui/changes/planText.ts';
+import { formatGuestTitle } from '../../../../src/ui/changes/planText.ts';
 import { requestStateMessages } from '../../../../src/ui/changes/requestStateMessages.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
@@ -161,7 +161,7 @@ describe('rows of the Activity view', () => {
     const [item] = row?.children ?? [];
     assert.equal(
       item?.label,
-      `${operationName('delete')} ${formatGuestLabel({ kind: 'qemu', vmid: 105, name: 'db\ufffd01' })}`,
+      `${operationName('delete')} ${formatGuestTitle({ kind: 'qemu', vmid: 105, name: 'db\ufffd01' })}`,
     );
     assert.deepEqual(item?.open?.argument, { connectionId: 'api', requestId: 42 });
   });

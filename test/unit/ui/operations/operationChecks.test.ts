@@ -10,7 +10,7 @@ import {
   guestOperationImpact,
   operationConfirmation,
 } from '../../../../src/ui/operations/operationConfirmation.ts';
-import { vmLabel } from '../../../support/guestLabels.ts';
+import { vmTitle } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 
 const guest = guestSchema.parse({
@@ -95,7 +95,7 @@ describe('the checks before an operation', () => {
     assert.equal(
       button?.title,
       haImpactMessages.confirmQuestion({
-        action: `${operations.shutdown.title} ${vmLabel(105, 'db-01')}`,
+        action: `${operations.shutdown.title} ${vmTitle(105, 'db-01')}`,
         cluster: 'lab',
       }),
     );

@@ -4,7 +4,7 @@ import { operations } from '../../../../src/contract/operate/operations.ts';
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { operationResultText, runTitle } from '../../../../src/ui/changes/operationText.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
-import { vmLabel } from '../../../support/guestLabels.ts';
+import { vmTitle } from '../../../support/guestLabels.ts';
 
 /** Returns the title and the result text of a run with the given items. */
 const summarize = (...results: readonly object[]): (string | null)[] => {
@@ -32,7 +32,7 @@ const wake = operations.wake_node.shortTitle;
 
 describe('a run of operations', () => {
   it('is described by the result for its guest or node', () => {
-    const vm = vmLabel(105, 'g105');
+    const vm = vmTitle(105, 'g105');
     const pve3 = changeTextMessages.node({ name: 'pve3' });
     assert.deepEqual(summarize(guest(105)), [`${shutDown} ${vm}`, `${vm}: Shut down.`]);
     assert.deepEqual(summarize(node('pve3')), [`${wake} ${pve3}`, `${pve3}: Awake.`]);
@@ -46,7 +46,7 @@ describe('a run of operations', () => {
       `${shutDown} ${runStateMessages.guestCount({ count: 3 })}`,
       [
         runStateMessages.guestsCompleted({ activity, succeeded: 1, total: 3 }),
-        `${vmLabel(102, 'g102')}: ${rejected.message}`,
+        `${vmTitle(102, 'g102')}: ${rejected.message}`,
         runStateMessages.stepsCanceled({ count: 1 }),
       ].join(' '),
     ]);
