@@ -14,7 +14,7 @@ describe('a year of an owner who follows all advice', function () {
   // In 146, a node fails again after it has started the originals of recovered guests.
   // In 115 and 182, the task that deleted a guest is on a reinstalled or an offline node.
   // In 126, 145 and 164, a command for root or a start would change nothing.
-  for (const seed of [11, 13, 21, 46, 107, 115, 126, 145, 146, 164, 182, 7078, 7091, 7120])
+  for (const seed of [11, 13, 21, 46, 107, 115, 126, 145, 146, 164, 182, 7078, 7091, 7120, 7198])
     it(`breaks none of the kept rules (seed ${seed})`, async () => {
       const { story } = await liveYear(seed);
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

@@ -43,14 +43,23 @@ export async function findDoubts(
     const lagSeconds = latestSeconds - lastSeconds;
     const flag = (code: string, message: string) => doubts.set(guest, warning(code, message, 'start'));
     if (await tasks?.deletionAfter(guest, lastSeconds)) flag('may_be_deleted', messages.deletedSince());
-    else if (rivals.some((other) => own.includes(other) && haveCoexisted(guest, other)))
+    else if (rivals.some((other) => own.includes(other) && haveSharedVmid(guest, other)))
       flag('may_run_elsewhere', messages.vmidShared({ vmid }));
-    else if (rivals.some((other) => lastBackupOf(other) > lastSeconds && !haveCoexisted(guest, other)))
+    else if (rivals.some((other) => lastBackupOf(other) > lastSeconds && !haveSharedVmid(guest, other)))
       flag('may_be_deleted', messages.vmidReused({ vmid }));
     else if (lagSeconds > usualLagSeconds(guest))
       flag('may_be_deleted', messages.backupsEnded({ days: Math.floor(lagSeconds / daySeconds) }));
   }
   return doubts;
+}
+
+/** A renumbered guest has lived beside the earlier owner of its VMID, but under another one. */
+function haveSharedVmid(a: StorageGuest, b: StorageGuest): boolean {
+  const underVmid = (guest: StorageGuest): StorageGuest => ({
+    ...guest,
+    backups: guest.backups.filter(({ vmid }) => vmid === guest.vmid),
+  });
+  return haveCoexisted(underVmid(a), underVmid(b));
 }
 
 /** Whether a guest is on the target without having been restored there. */
