@@ -6,7 +6,7 @@ import { parseQuery } from '../../domain/queries/searchTerms.ts';
 import { GuestDetails } from '../guestTable/guestDetails.ts';
 import type { PickItem, SearchOptions } from '../host/prompts.ts';
 import { AddressSearch } from '../search/addressSearch.ts';
-import { type SearchHit, type SearchResult, searchIncrementally } from '../search/search.ts';
+import { isUnambiguous, type SearchHit, type SearchResult, searchIncrementally } from '../search/search.ts';
 import { searchMessages } from '../search/searchMessages.ts';
 import { acceptedHit, activeIdAfterRefresh, sameHits } from '../search/searchRefresh.ts';
 import { SearchRunner } from '../search/searchRunner.ts';
@@ -81,9 +81,11 @@ export class LiveSearch implements Disposable {
     this.#disposables.dispose();
   }
 
-  /** The picker of a command preselects nothing, so that a repeated Enter cannot act on the first guest of the list. */
+  /** The picker of a command preselects only the record that the user has named, so that Enter cannot act on another one. */
   get #needsChoice(): boolean {
-    return this.#result.needsChoice ?? (this.#options.queryPrefix !== '' && this.#text.trim() === '');
+    return (
+      this.#result.needsChoice ?? (this.#options.queryPrefix !== '' && !isUnambiguous(this.#result.hits))
+    );
   }
 
   #search(onResult: (result: SearchResult) => void): void {

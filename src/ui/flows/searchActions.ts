@@ -1,7 +1,7 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { pickerRejection } from '../operations/availability.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
-import type { SearchHit, SearchSteps } from '../search/search.ts';
+import { isUnambiguous, type SearchHit, type SearchSteps } from '../search/search.ts';
 import { searchMessages } from '../search/searchMessages.ts';
 import { parseActionQuery, type SearchAction } from './actionQuery.ts';
 
@@ -19,11 +19,6 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
   if (query.target === '') return { ...plain, hint: searchMessages.addName() };
   // The search would take the destination for a filter, and find other guests.
   if (/\s(?:to|as|from)(?:\s|$)/i.test(query.target)) return { ...plain, hint: searchMessages.onlyName() };
-  const target =
-    query.target
-      .toLowerCase()
-      .split(' ')
-      .find((word) => !word.includes(':')) ?? query.target;
   const exact: SearchHit[] = [];
   const partial: SearchHit[] = [];
   const others: SearchHit[] = [];
@@ -36,8 +31,7 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
     if (result.total > 0) hint ??= result.hint;
     // The named record leads even if it is disabled. Otherwise, "start web-1" could start `web-10`.
     for (const hit of result.hits) {
-      const [name = '', vmid] = namesOf(model, hit.id);
-      const list = target === name || target === vmid ? exact : name.includes(target) ? partial : others;
+      const list = hit.naming === 'exact' ? exact : hit.naming === 'partial' ? partial : others;
       list.push(toActionHit(hit, action));
     }
   }
@@ -52,16 +46,8 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
     ...plain.hits.filter((hit) => !isNamesake(hit)),
   ];
   if (hits.length === plain.hits.length) return plain;
-  // "stop pve1" also matches the guests on that node, and two clusters can have a guest of the same name.
-  const isUnambiguous = (exact.length > 0 ? exact : partial).length === 1;
-  return { hits, total: hits.length, hint, needsChoice: !isUnambiguous && !plain.hits.some(isNamesake) };
-}
-
-function namesOf(model: FleetModel, id: string): string[] {
-  const guest = model.guest(id);
-  return [(guest ?? model.node(id) ?? model.storage(id))?.name, guest?.vmid].map((name) =>
-    String(name ?? '').toLowerCase(),
-  );
+  const needsChoice = !isUnambiguous([...exact, ...partial]) && !plain.hits.some(isNamesake);
+  return { hits, total: hits.length, hint, needsChoice };
 }
 
 function toActionHit(hit: SearchHit, { title, command, page, tab }: SearchAction): SearchHit {

@@ -39,11 +39,15 @@ export interface SearchHit {
   readonly icon: string | null;
   readonly state: StateView;
   readonly target: RowTarget<CommandId>;
+  /** Whether the query's first word is the record's name, VMID or address, or a part of its name. */
+  readonly naming?: Naming | undefined;
   /** The page of the Proxmox web interface that the target's command opens. */
   readonly page?: string;
   /** The tab that the target's command opens. */
   readonly tab?: string;
 }
+
+type Naming = 'exact' | 'partial';
 
 export interface SearchResult {
   /** Whether no hit may be preselected, because the first one could act on an unintended record. */
@@ -63,8 +67,8 @@ const filterExamples = 'state: cluster: node: tag: pool: snapshot: is:ha is:prob
  * matches, then problems by severity. A guest and its HA resource are listed once, as whichever has the worse state.
  *
  * @param addresses the addresses that match the query, by guest id.
- * @param rejectionFor returns why an object cannot be selected. Such objects are listed last, and disabled unless the
- * rejection has a remedy. Those that the operation does not apply to are listed only if the query has words.
+ * @param rejectionFor returns why an object cannot be selected. Unless they match exactly, such objects are listed last.
+ * They are disabled unless the rejection has a remedy. Those that the operation does not apply to are listed only if the query has words.
  */
 export function* searchIncrementally(
   model: FleetModel,
@@ -121,7 +125,8 @@ export function* searchIncrementally(
           matches.push({
             id,
             entry,
-            rank: rankOf(candidate, words) + rejectionRank(rejection, words),
+            rank: rankWithRejection(rankOf(candidate, words), rejection, words),
+            naming: namingOf(candidate, words),
             severity: candidate.severity,
           });
       }
@@ -138,15 +143,25 @@ export function* searchIncrementally(
     yield problems?.size ?? index.ids.guest.size + index.ids.ha.size;
   }
   return {
-    hits: topMatches
-      .flatMap(({ id, entry }) => toHit(model, entry, id, nowMs, addresses.get(id)) ?? [])
-      .map((hit) => withRejection(hit, rejectionFor(hit.id))),
+    hits: topMatches.flatMap(({ id, entry, naming }) => {
+      const found = toHit(model, entry, id, nowMs, addresses.get(id));
+      return found === undefined ? [] : { ...withRejection(found, rejectionFor(id)), naming };
+    }),
     total,
     hint:
       undecidedCount > 0 && total <= maxHits
         ? queryMessages.undecided({ count: undecidedCount })
         : hintFor(total, isEmptyQuery),
   };
+}
+
+/**
+ * Returns whether the first hit is the only record that the query names, so that Enter may act on it. "pve1" also matches
+ * the guests on that node, and two clusters can have a guest of the same name.
+ */
+export function isUnambiguous(hits: readonly SearchHit[]): boolean {
+  const best = hits.some(({ naming }) => naming === 'exact') ? 'exact' : 'partial';
+  return hits[0]?.naming === best && hits.filter(({ naming }) => naming === best).length === 1;
 }
 
 /** A search that pauses after each cluster, and yields the number of records that it has examined there. */
@@ -156,6 +171,7 @@ interface Match {
   readonly id: string;
   readonly entry: ClusterEntry;
   readonly rank: number;
+  readonly naming?: Naming | undefined;
   readonly severity: number;
 }
 
@@ -283,13 +299,23 @@ const remedyRank = 5;
 const disabledRank = 10;
 
 /**
- * Returns the rank penalty for a rejection. A rejection with a remedy is not penalized once the user has typed a name.
- * Otherwise, Enter could select a similarly named object in another cluster.
+ * Adds the penalty for a rejection. An exact match has none, and neither has a rejection with a remedy once the user has
+ * typed a name. Otherwise, Enter could select a similarly named object.
  */
-function rejectionRank(rejection: OperationRejection | null, words: readonly string[]): number {
-  if (rejection === null) return 0;
-  if (rejection.remedy === null) return disabledRank;
-  return words.length === 0 ? remedyRank : 0;
+function rankWithRejection(
+  rank: number,
+  rejection: OperationRejection | null,
+  words: readonly string[],
+): number {
+  if (rejection === null || rank === 0) return rank;
+  if (rejection.remedy === null) return rank + disabledRank;
+  return words.length === 0 ? rank + remedyRank : rank;
+}
+
+function namingOf({ names }: Candidate, [word]: readonly string[]): Naming | undefined {
+  if (word === undefined) return undefined;
+  if (names.includes(word)) return 'exact';
+  return names[0]?.includes(word) ? 'partial' : undefined;
 }
 
 function withRejection(searchHit: SearchHit, rejection: OperationRejection | null): SearchHit {

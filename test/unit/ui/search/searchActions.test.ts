@@ -5,6 +5,8 @@ import {
 } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import { parseActionQuery } from '../../../../src/ui/flows/actionQuery.ts';
 import { LiveSearch, type SearchItem } from '../../../../src/ui/flows/liveSearch.ts';
+import type { OperationCommand } from '../../../../src/ui/operations/availability.ts';
+import { pickerRejection } from '../../../../src/ui/operations/availability.ts';
 import { buildFleet, buildGuest } from '../../../support/fleetBuilders.ts';
 import { openModel } from '../support.ts';
 
@@ -17,13 +19,17 @@ const guests = ['web-1', 'web-10', 'db', 'backup-server', 'pve1-monitor'].map((n
 );
 
 /** Types a text, and describes what Enter selects. The editor may report no active item. */
-function enter(text: string, queryPrefix = ''): string | undefined {
+function enter(text: string, queryPrefix = '', operation?: OperationCommand): string | undefined {
   const { model, clock } = openModel({ demo: { ...buildFleet('prod'), guests, resources: [] } });
   let first: SearchItem | undefined;
   const search = new LiveSearch(
     model,
     clock,
-    { queryPrefix, placeHolder: '', rejectionFor: () => null },
+    {
+      queryPrefix,
+      placeHolder: '',
+      rejectionFor: (id) => (operation === undefined ? null : pickerRejection(model, id, operation)),
+    },
     {
       activeId: () => null,
       show(items) {
@@ -91,5 +97,15 @@ describe("a command's picker", () => {
       ['', ' ', 'db'].map((text) => enter(text, 'is:guest')),
       [undefined, undefined, 'open 152'],
     );
+  });
+
+  it('preselects no guest for a text that names several, or only their node', () => {
+    for (const text of ['web', 'e', 'pve2']) assert.equal(enter(text, 'is:guest'), undefined, text);
+    assert.equal(enter('monitor', 'is:guest'), 'open 154');
+  });
+
+  it('does not fall through to a similar name if the named guest does not allow the operation', () => {
+    assert.equal(enter('web-1', 'is:guest', 'start'), undefined);
+    assert.equal(enter('web-10', 'is:guest', 'start'), 'open 151');
   });
 });
