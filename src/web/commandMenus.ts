@@ -9,6 +9,7 @@ import { menuFlags } from '../ui/host/menus/menuConditions.ts';
 import { type MenuEntry, pageMenu } from '../ui/host/menus/pageMenu.ts';
 import type { PickItem } from '../ui/host/prompts.ts';
 import { changesContext, paletteContext } from '../ui/palette/paletteContext.ts';
+import { startTypeAhead } from './dialogs/typeAhead.ts';
 import { loadDeferredCode } from './loadDeferredCode.ts';
 import { webMessages } from './webMessages.ts';
 
@@ -40,6 +41,12 @@ const rowSchema = z.object({
 
 /** Lists the commands that have something to act on, and runs the chosen one. */
 export async function showCommands(context: FlowContext): Promise<void> {
+  // Right after a page load, the list opens late. The end of a typed name alone could match another command.
+  const typeAhead = startTypeAhead();
+  await listAndRun(context).finally(() => typeAhead.dispose());
+}
+
+async function listAndRun(context: FlowContext): Promise<void> {
   const [keys, { commandTable }] = await Promise.all([contextKeys(context), loadDeferredCode()]);
   const items = Object.entries(manifestCommands)
     .filter(([, { when }]) => when === '' || when.split(' && ').every((key) => keys[key]))

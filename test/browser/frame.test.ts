@@ -85,6 +85,21 @@ describe("the browser console's frame", () => {
     assert.deepEqual([page.url(), await page.locator('dialog').count()], [site.url(''), 1]);
   });
 
+  it('keeps what is typed while the list of commands is loading', async () => {
+    const page = await site.visitAs('operator', 'guests');
+    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    await page.route(/deferredCode/, (route) => released.then(() => route.continue()));
+    await page.reload();
+    await page.locator('.sidebar a').first().waitFor();
+    await page.keyboard.press('F1');
+    await page.keyboard.type('Start ');
+    release();
+    await page.getByRole('dialog').getByRole('option').first().waitFor();
+    await page.keyboard.type('Guest');
+    assert.equal(await page.getByRole('dialog').getByRole('combobox').inputValue(), 'Start Guest');
+    await page.getByRole('option', { name: 'Start Guest', selected: true }).waitFor();
+  });
+
   it('resizes a console, and asks before a reload closes it', async () => {
     const page = await site.visitAs('administrator', 'guest?id=lab/101');
     await page

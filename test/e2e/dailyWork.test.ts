@@ -124,6 +124,21 @@ describe('daily work on one host', function () {
     await cancelConfirmation(/Reboot(?!.*backup-nginx).*nginx/);
   });
 
+  it("returns the keyboard to the guest table after a row's menu", async () => {
+    await workbench.runCommand('Proxbox: Show Guests');
+    const frame = await workbench.webviewFrame('Guests');
+    await frame.getByRole('searchbox').click();
+    await workbench.page.keyboard.press('ArrowDown');
+    const focusedTable = frame.locator('table:focus');
+    await focusedTable.waitFor();
+    await workbench.page.keyboard.press('m');
+    await workbench.page.locator('.monaco-menu .action-label').first().waitFor();
+    await closeMenus(workbench.page);
+    await frame.waitForFunction(() => document.hasFocus() && document.activeElement?.matches('table'), null, {
+      timeout: 10_000,
+    });
+  });
+
   it("asks for the guest while another guest's terminal is in use", async () => {
     const row = tree().row(await rowOf('gitea'));
     await row.hover();
