@@ -102,7 +102,7 @@ export const planFindingMessages = defineMessages('planFinding', {
   otherGuest:
     'VMID {vmid} belongs to {guest}, which is not the guest of this entry. Correct the VMID or the name, or export the guest again.',
   guestVanished:
-    'The guest of this entry no longer exists, and VMID {vmid} is free. Restore it from a backup, or remove the entry.',
+    'The guest of this entry no longer exists, and VMID {vmid} is free. Restore it from a backup, or remove the entry. To create a new guest instead, remove its "identity".',
   nodeMissing: 'VMID {vmid} does not exist yet. Add "node" to create it.',
   alreadyDeleted: 'The guest no longer exists. This entry can be removed.',
   deletedAndReused:
