@@ -87,7 +87,10 @@ describe("the browser console's frame", () => {
 
   it('keeps what is typed while the list of commands is loading', async () => {
     const page = await site.visitAs('operator', 'guests');
-    const { promise: released, resolve: release } = Promise.withResolvers<void>();
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
     await page.route(/deferredCode/, (route) => released.then(() => route.continue()));
     await page.reload();
     await page.locator('.sidebar a').first().waitFor();

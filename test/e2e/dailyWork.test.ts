@@ -134,9 +134,7 @@ describe('daily work on one host', function () {
     await workbench.page.keyboard.press('m');
     await workbench.page.locator('.monaco-menu .action-label').first().waitFor();
     await closeMenus(workbench.page);
-    await frame.waitForFunction(() => document.hasFocus() && document.activeElement?.matches('table'), null, {
-      timeout: 10_000,
-    });
+    await focusedTable.waitFor();
   });
 
   it("asks for the guest while another guest's terminal is in use", async () => {

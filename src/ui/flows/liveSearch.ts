@@ -39,6 +39,8 @@ export class LiveSearch implements Disposable {
   readonly #runner: SearchRunner;
   #text = '';
   #isBusy = false;
+  /** Set until the next keystroke, when a refresh has changed what Enter would act on. */
+  #isChoiceForced = false;
   #result: SearchResult = { hits: [], total: 0, hint: null };
   #refreshTimer: Disposable | null = null;
 
@@ -61,6 +63,7 @@ export class LiveSearch implements Disposable {
   setText(text: string): void {
     this.#text = text;
     this.#isBusy = true;
+    this.#isChoiceForced = false;
     this.#search((result) => {
       this.#isBusy = false;
       this.#show(result);
@@ -71,7 +74,7 @@ export class LiveSearch implements Disposable {
   accept(item: SearchItem | undefined): SearchHit | undefined {
     const isOutdated = this.#isBusy;
     if (isOutdated) this.#runner.finish();
-    if (this.#needsChoice && (isOutdated || item === undefined)) return undefined;
+    if (this.#needsChoice(this.#result) && (isOutdated || item === undefined)) return undefined;
     const hit = acceptedHit(isOutdated ? undefined : item, this.#result.hits);
     return hit?.isDisabled ? undefined : hit;
   }
@@ -82,9 +85,9 @@ export class LiveSearch implements Disposable {
   }
 
   /** The picker of a command preselects only the record that the user has named, so that Enter cannot act on another one. */
-  get #needsChoice(): boolean {
+  #needsChoice({ needsChoice, hits }: SearchResult): boolean {
     return (
-      this.#result.needsChoice ?? (this.#options.queryPrefix !== '' && !isUnambiguous(this.#result.hits))
+      this.#isChoiceForced || (needsChoice ?? (this.#options.queryPrefix !== '' && !isUnambiguous(hits)))
     );
   }
 
@@ -122,8 +125,26 @@ export class LiveSearch implements Disposable {
     const before = this.#result;
     if (after.hint === before.hint && sameHits(before.hits, after.hits)) return;
     const activeId = this.#list.activeId();
-    const hasNoChoice = this.#needsChoice && !after.hits.some(({ id }) => id === activeId);
-    this.#show(after, hasNoChoice ? null : activeIdAfterRefresh(before.hits, activeId, after.hits));
+    const isAction =
+      this.#options.queryPrefix !== '' || (before.needsChoice ?? after.needsChoice) !== undefined;
+    this.#show(
+      after,
+      isAction
+        ? this.#activeIdOfAction(activeId, after)
+        : activeIdAfterRefresh(before.hits, activeId, after.hits),
+    );
+  }
+
+  /** Never moves to another record, except to the one that the text names while none is active. */
+  #activeIdOfAction(activeId: string | null, after: SearchResult): string | null {
+    const before = this.#result;
+    if (activeId === null) return this.#needsChoice(after) ? null : (after.hits[0]?.id ?? null);
+    const wasPreselected = !this.#needsChoice(before) && activeId === before.hits[0]?.id;
+    const isKept = wasPreselected
+      ? !this.#needsChoice(after) && activeId === after.hits[0]?.id
+      : after.hits.some(({ id }) => id === activeId);
+    this.#isChoiceForced ||= !isKept;
+    return isKept ? activeId : null;
   }
 
   #show(result: SearchResult, activeId?: string | null): void {
@@ -136,7 +157,7 @@ export class LiveSearch implements Disposable {
         ...(hit.detail === null ? {} : { detail: hit.detail }),
       }),
     );
-    if (this.#needsChoice && items.length > 0) items.unshift({ label: searchMessages.choose() });
+    if (this.#needsChoice(result) && items.length > 0) items.unshift({ label: searchMessages.choose() });
     this.#list.show(result.hint === null ? items : [...items, { label: result.hint }], activeId);
   }
 }

@@ -39,7 +39,7 @@ export interface SearchHit {
   readonly icon: string | null;
   readonly state: StateView;
   readonly target: RowTarget<CommandId>;
-  /** Whether the query's first word is the record's name, VMID or address, or a part of its name. */
+  /** Whether the query's words are the record's name, VMID or address, or a part of its name. */
   readonly naming?: Naming | undefined;
   /** The page of the Proxmox web interface that the target's command opens. */
   readonly page?: string;
@@ -87,6 +87,7 @@ export function* searchIncrementally(
   const isEmptyQuery = terms.length === 0;
   let topMatches: Match[] = [];
   let total = 0;
+  let isNamedRecordHidden = false;
   for (const entry of model.clusters()) {
     if (model.cluster(entry.id) === undefined) continue;
     const matches: Match[] = [];
@@ -95,7 +96,7 @@ export function* searchIncrementally(
       matches.push({
         id: entry.id,
         entry,
-        rank: rankOf(clusterCandidate, words),
+        rank: rankOf(clusterCandidate, namingOf(clusterCandidate, words), words),
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
@@ -115,7 +116,9 @@ export function* searchIncrementally(
           protectionOf,
         });
         if (candidate === undefined) continue;
+        const naming = namingOf(candidate, words);
         if (!matchesTerms(candidate, terms)) {
+          isNamedRecordHidden ||= naming === 'exact';
           if (undecided.some((other) => matchesTerms(candidate, other.terms))) undecidedCount += 1;
           continue;
         }
@@ -125,8 +128,8 @@ export function* searchIncrementally(
           matches.push({
             id,
             entry,
-            rank: rankWithRejection(rankOf(candidate, words), rejection, words),
-            naming: namingOf(candidate, words),
+            rank: rankWithRejection(rankOf(candidate, naming, words), rejection, words),
+            naming,
             severity: candidate.severity,
           });
       }
@@ -145,7 +148,10 @@ export function* searchIncrementally(
   return {
     hits: topMatches.flatMap(({ id, entry, naming }) => {
       const found = toHit(model, entry, id, nowMs, addresses.get(id));
-      return found === undefined ? [] : { ...withRejection(found, rejectionFor(id)), naming };
+      if (found === undefined) return [];
+      // "stop pve2" names a node, and not the guest `pve2-backup`.
+      const isDisplaced = naming === 'partial' && isNamedRecordHidden;
+      return { ...withRejection(found, rejectionFor(id)), naming: isDisplaced ? undefined : naming };
     }),
     total,
     hint:
@@ -294,6 +300,7 @@ function memberToCandidate(
   };
 }
 
+const partialRank = 1.25;
 const problemRank = 2;
 const remedyRank = 5;
 const disabledRank = 10;
@@ -312,10 +319,17 @@ function rankWithRejection(
   return words.length === 0 ? rank + remedyRank : rank;
 }
 
-function namingOf({ names }: Candidate, [word]: readonly string[]): Naming | undefined {
-  if (word === undefined) return undefined;
-  if (names.includes(word)) return 'exact';
-  return names[0]?.includes(word) ? 'partial' : undefined;
+/** A name can be typed with spaces, as in "web 2" and "vm 105", or beside that of the record's cluster or node. */
+function namingOf({ names, cluster, node }: Candidate, words: readonly string[]): Naming | undefined {
+  if (words.length === 0) return undefined;
+  const own = words.filter((word) => word !== node && !cluster.includes(word));
+  const spellings = [words, own].flatMap((parts) =>
+    ['-', ':', ' '].map((separator) => parts.join(separator)),
+  );
+  if (spellings.some((spelling) => names.includes(spelling))) return 'exact';
+  const isInName = own.every((word) => names[0]?.includes(word));
+  // A part of a number is another number.
+  return isInName && own.some((word) => /\D/.test(word)) ? 'partial' : undefined;
 }
 
 function withRejection(searchHit: SearchHit, rejection: OperationRejection | null): SearchHit {
@@ -329,10 +343,15 @@ function withRejection(searchHit: SearchHit, rejection: OperationRejection | nul
   };
 }
 
-/** Returns 0 for an exact match, 1 for a prefix match, 2 for a problem and 3 otherwise. */
-function rankOf({ names, severity }: Candidate, words: readonly string[]): number {
-  if (words.some((word) => names.includes(word))) return 0;
+/** Returns 0 for an exact match, then a prefix match, a part of the name, a problem, and any other match. */
+function rankOf(
+  { names, severity }: Candidate,
+  naming: Naming | undefined,
+  words: readonly string[],
+): number {
+  if (naming === 'exact') return 0;
   if (words.some((word) => names.some((name) => name.startsWith(word)))) return 1;
+  if (naming === 'partial') return partialRank;
   return severity > 0 ? problemRank : 3;
 }
 
