@@ -131,6 +131,6 @@ describe('the intent client', () => {
       const server = new FakeHttp();
       server.reply.body = { version, text: 'version: 1' };
       assert.equal(await createIntentClient(async () => server).exportDocument('lab', {}), 'version: 1');
-      assert.equal(server.requests.at(-1)?.query?.baseline === "true", hasBaseline);
+      assert.equal(server.requests.at(-1)?.query?.baseline === 'true', hasBaseline);
     });
 });

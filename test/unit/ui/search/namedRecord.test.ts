@@ -19,12 +19,13 @@ interface Case {
 /** Types a text, waits for a refresh, and returns the VMID that Enter selects. */
 async function enter(text: string, queryPrefix: string, { guests, later, addresses = {} }: Case) {
   const { model, clock, connections } = openModel({ main: fleetOf(guests) });
+  const connection = connections.main ?? assert.fail();
   const hits = Object.entries(addresses).map(([vmid, address]) => ({
     cluster: 'prod',
     vmid: Number(vmid),
     address,
   }));
-  connections.main.responder = () => ({ hits, total: hits.length, guestsAsked: 2, guestsRead: 2 });
+  connection.responder = () => ({ hits, total: hits.length, guestsAsked: 2, guestsRead: 2 });
   let active: SearchItem | undefined;
   const search = new LiveSearch(
     model,
@@ -38,7 +39,7 @@ async function enter(text: string, queryPrefix: string, { guests, later, address
     },
   );
   search.setText(text);
-  if (later !== undefined) connections.main.setRecords(fleetOf(later));
+  if (later !== undefined) connection.setRecords(fleetOf(later));
   await clock.advance(1_500);
   const hit = search.accept(active);
   search.dispose();
