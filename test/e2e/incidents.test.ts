@@ -168,7 +168,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
           "the cluster's row to show the condition of the alarm",
           async () => {
             const summary = await alarms.locator('#alarms tbody .wide').first().innerText();
-            const [condition = summary] = summary.split(',');
+            const [condition = summary] = summary.replace('db-01 (VM 1010)', 'VM 1010 (db-01)').split(',');
             const { description, ariaLabel } = await tree.waitForRow('prod');
             // A condition that is too long for the row is left to the tooltip and screen readers.
             return (

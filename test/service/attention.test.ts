@@ -218,6 +218,9 @@ describe('what needs attention, through the aggregator', () => {
     const ofGuest = items.find(({ vmids }) => vmids.includes(1001)) ?? assert.fail();
     const ofNode =
       items.find(({ kind, cluster }) => kind === 'rebootPending' && cluster === 'lab') ?? assert.fail();
+    assert.ok(ofGuest.text.startsWith('VM 1001 (web-1)'));
+    const rowText = ({ text }: { text: string }) =>
+      text.slice(0, -1).replace('VM 1001 (web-1)', 'web-1 (VM 1001)');
     for (const [type, id, own, other] of [
       ['proxbox.guest', `guest:main.${ofGuest.cluster}/${ofGuest.vmids[0]}`, ofGuest, ofNode],
       ['proxbox.node', 'node:main.lab/pve2', ofNode, ofGuest],
@@ -226,8 +229,8 @@ describe('what needs attention, through the aggregator', () => {
       const shown = () => pageText(page.build(Date.now()));
       try {
         page.setVisible?.(true);
-        await mira.until(() => shown().includes(own.text.slice(0, -1)));
-        assert.ok(!shown().includes(other.text.slice(0, -1)));
+        await mira.until(() => shown().includes(rowText(own)));
+        assert.ok(!shown().includes(rowText(other)));
       } finally {
         page.dispose();
       }

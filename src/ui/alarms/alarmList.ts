@@ -1,5 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
+import { guestLabel, guestTitle } from '../../contract/guestName.ts';
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import { maxHistoryGuests } from '../../contract/model/history.ts';
 import type { Block, Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
@@ -84,10 +85,11 @@ export class AlarmList {
    */
   row(alarm: Alarm, notes: readonly string[] = [], effects: readonly Alarm[] = []): ProblemRow {
     const { model } = this.#services;
-    const { clusterId, recordId, subject, acknowledged } = alarm;
+    const { clusterId, recordId, acknowledged } = alarm;
+    const subject = alarm.subject && withNameFirst(model, alarm, alarm.subject);
     // An alarm that escalates keeps its row.
     const id = baseAlarmId(alarm.id);
-    const headline = staticHeadline(alarm);
+    const headline = withNameFirst(model, alarm, staticHeadline(alarm));
     const title = headlineWithCluster(model, alarm, headline);
     const object = recordLink(model, recordId, subject ?? '');
     const summary =
@@ -125,6 +127,12 @@ export class AlarmList {
       menu: actions.filter((button) => button !== fix),
     };
   }
+}
+
+/** Names the guest of a headline as lists do. Messages and the API keep their released form, with the VMID first. */
+function withNameFirst(model: FleetModel, { guests: [first] }: Alarm, headline: string): string {
+  const guest = first && model.guest(first.id);
+  return guest === undefined ? headline : headline.replace(guestLabel(guest), () => guestTitle(guest));
 }
 
 /** Returns when an alarm started or, failing that, when it was first observed. */

@@ -15,7 +15,7 @@ const changeNames = {
   unknown: runStateMessages.unknownOperation,
 } as const;
 
-/** Returns a title such as "Shut Down VM 105 (db-01)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
+/** Returns a title such as "Shut Down db-01 (VM 105)" or "Migrate and Shut Down 4 guests"; `null` for a run that applies a document. */
 export function runTitle(
   { results, drain_node: drainedNode }: Pick<IntentRun, 'results' | 'drain_node'>,
   formatGuest = formatGuestTitle,
@@ -43,7 +43,7 @@ export function operationName(op: RunItem['op']): string {
 
 type ItemSubject = Pick<RunItem, 'op' | 'kind' | 'vmid' | 'name' | 'node'>;
 
-/** Formats the subject of a run item: "VM 105 (db-01)", "Node pve1", "Rule web-apart" or "HA". */
+/** Formats the subject of a run item: "db-01 (VM 105)", "Node pve1", "Rule web-apart" or "HA". */
 export function itemLabel(item: ItemSubject, formatGuest = formatGuestTitle): string {
   if (actsOn(item.op, 'cluster')) return 'HA';
   if (actsOn(item.op, 'group')) return changeTextMessages.group({ name: plainText(item.name ?? '', 100) });
