@@ -229,7 +229,7 @@ describe('changing guests with two-person approval', function () {
     await choose(/mira/);
     await approvals().waitForRow(approvalViewMessages.approver({ user: 'mira' }));
     await workbench.runCommand('Proxbox: Roll Back to Snapshot…');
-    await choose(/db-01/, 'db-01');
+    await choose(/db-01 \(VM 103\)/, 'cluster:lab db-01');
     await workbench.quickInput().getByText('before-upgrade').waitFor();
     await workbench.saveForReview('rollback-choice');
     await choose(/before-upgrade/);

@@ -111,7 +111,7 @@ describe('NetBox in a real extension host', () => {
     );
     assert.match(
       JSON.stringify(promptArgs),
-      inOrder(messagePattern(netboxCommandMessages.updateQuestion, { count: 1 }), '101 (web-1)'),
+      inOrder(messagePattern(netboxCommandMessages.updateQuestion, { count: 1 }), 'web-1 (VM 101)'),
     );
     assert.equal(writes(), 0);
     await withStubbedPrompt(
