@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
-import { systemClock } from '../../base/clock.ts';
+import { delay, systemClock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
@@ -36,6 +36,8 @@ import { EmbeddedClient } from './embeddedClient.ts';
 import type { RemoteWindow } from './networkHints.ts';
 
 /** Creates the clients for a connection setting, for a remote aggregator, an embedded one or the demo. */
+
+const backupServerTestMs = 30_000;
 
 export interface OpenedConnection extends Disposable {
   readonly connection: FleetConnection;
@@ -283,15 +285,21 @@ export function testChannel(
 }
 
 /** Reads a backup server through a temporary aggregator. */
-export async function testBackupServer(
+export function testBackupServer(
   server: BackupServerConfig,
   options: OpenConnectionOptions,
 ): Promise<BackupServer | undefined> {
   const config = { clusters: [], backupServers: [server] };
-  const { servers } = await withTemporaryAggregator(config, options, ({ call }) =>
-    call(routes.backupServers),
-  );
-  return servers[0];
+  return withTemporaryAggregator(config, options, async ({ call }) => {
+    const deadlineMs = systemClock.monotonicMs() + backupServerTestMs;
+    for (;;) {
+      // The route waits only two seconds for the first read.
+      const [result] = (await call(routes.backupServers)).servers;
+      const isLoading = result?.state === 'pending' && result.error === null;
+      if (!isLoading || systemClock.monotonicMs() > deadlineMs) return result;
+      await delay(systemClock, 200);
+    }
+  });
 }
 
 function withTemporaryAggregator<T>(
