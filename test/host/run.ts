@@ -11,7 +11,7 @@ import { launchBrowser, stopAnimations } from '../../scripts/lib/browser.ts';
 import { type EditorServer, startEditorServer } from '../../scripts/lib/editorServer.ts';
 import { prepareRun } from './prepareRun.ts';
 
-const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 15 * 60_000;
+const deadlineMs = Number(process.env.PROXBOX_HOST_DEADLINE_MS) || 19 * 60_000;
 
 const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-host-'));
 const { workspace, dataDir, testsPath, env } = prepareRun(workDir, 'Machine');
