@@ -25,7 +25,7 @@ describe('NetBox differences page in a browser', () => {
 
   it('sends the selected object and the object to adopt', async () => {
     await shown.show(fixture.page.build(fixture.nowMs), fixture.nowMs);
-    const row = shown.page.getByRole('row', { name: /105 \(web-1\)/ });
+    const row = shown.page.getByRole('row', { name: /web-1 \(\w+ 105\)/ });
     await row.getByText(netboxViewMessages.select()).click();
     const last = async () => (await shown.sent()).at(-1);
     assert.deepEqual(await last(), {
