@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { type Clock, systemClock } from '../../src/base/clock.ts';
 import type { SshClient } from '../../src/ui/host/host.ts';
 import { formatDestination } from '../../src/ui/ssh/sshDestination.ts';
 import { sshMessages } from '../../src/ui/ssh/sshMessages.ts';
@@ -34,6 +35,9 @@ describe('the SSH commands', () => {
       test: () => assert.fail(),
     };
     Object.assign(flows.context.host, { ssh });
+    // The commands wait only five seconds for a guest's addresses, which a busy machine can exceed.
+    const setTimeout: Clock['setTimeout'] = (callback, ms) => systemClock.setTimeout(callback, 10 * ms);
+    Object.assign(flows.context, { clock: { ...systemClock, setTimeout } });
   }
 
   it('ask once, and use the same destination for a terminal, a window and the clipboard', async () => {
