@@ -135,7 +135,7 @@ export class LiveSearch implements Disposable {
     );
   }
 
-  /** Never moves to another record, except to the one that the text names while none is active. */
+  /** Keeps the active record after a refresh, or clears it if Enter could now act on an unintended one. */
   #activeIdOfAction(activeId: string | null, after: SearchResult): string | null {
     const before = this.#result;
     if (activeId === null) return this.#needsChoice(after) ? null : (after.hits[0]?.id ?? null);

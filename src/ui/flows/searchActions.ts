@@ -31,7 +31,7 @@ export function* searchWithActions(model: FleetModel, text: string, search: Sear
     if (result.total > 0) hint ??= result.hint;
     // The named record leads even if it is disabled. Otherwise, "start web-1" could start `web-10`.
     for (const hit of result.hits) {
-      const list = hit.naming === 'exact' ? exact : hit.naming === 'partial' ? partial : others;
+      const list = hit.nameMatch === 'exact' ? exact : hit.nameMatch === 'partial' ? partial : others;
       list.push(toActionHit(hit, action));
     }
   }

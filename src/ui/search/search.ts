@@ -39,15 +39,15 @@ export interface SearchHit {
   readonly icon: string | null;
   readonly state: StateView;
   readonly target: RowTarget<CommandId>;
-  /** Whether the query's words are the record's name, VMID or address, or a part of its name. */
-  readonly naming?: Naming | undefined;
+  /** `exact` if the query is the record's name, VMID or address; `partial` if it is a substring of the name. */
+  readonly nameMatch?: NameMatch | undefined;
   /** The page of the Proxmox web interface that the target's command opens. */
   readonly page?: string;
   /** The tab that the target's command opens. */
   readonly tab?: string;
 }
 
-type Naming = 'exact' | 'partial';
+type NameMatch = 'exact' | 'partial';
 
 export interface SearchResult {
   /** Whether no hit may be preselected, because the first one could act on an unintended record. */
@@ -96,7 +96,7 @@ export function* searchIncrementally(
       matches.push({
         id: entry.id,
         entry,
-        rank: rankOf(clusterCandidate, namingOf(clusterCandidate, words), words),
+        rank: rankOf(clusterCandidate, matchName(clusterCandidate, words), words),
         severity: clusterCandidate.severity,
       });
     const index = model.index(entry.id);
@@ -116,9 +116,9 @@ export function* searchIncrementally(
           protectionOf,
         });
         if (candidate === undefined) continue;
-        const naming = namingOf(candidate, words);
+        const nameMatch = matchName(candidate, words);
         if (!matchesTerms(candidate, terms)) {
-          isNamedRecordHidden ||= naming === 'exact';
+          isNamedRecordHidden ||= nameMatch === 'exact';
           if (undecided.some((other) => matchesTerms(candidate, other.terms))) undecidedCount += 1;
           continue;
         }
@@ -128,8 +128,8 @@ export function* searchIncrementally(
           matches.push({
             id,
             entry,
-            rank: rankWithRejection(rankOf(candidate, naming, words), rejection, words),
-            naming,
+            rank: rankWithRejection(rankOf(candidate, nameMatch, words), rejection, words),
+            nameMatch,
             severity: candidate.severity,
           });
       }
@@ -146,12 +146,12 @@ export function* searchIncrementally(
     yield problems?.size ?? index.ids.guest.size + index.ids.ha.size;
   }
   return {
-    hits: topMatches.flatMap(({ id, entry, naming }) => {
+    hits: topMatches.flatMap(({ id, entry, nameMatch }) => {
       const found = toHit(model, entry, id, nowMs, addresses.get(id));
       if (found === undefined) return [];
       // "stop pve2" names a node, and not the guest `pve2-backup`.
-      const isDisplaced = naming === 'partial' && isNamedRecordHidden;
-      return { ...withRejection(found, rejectionFor(id)), naming: isDisplaced ? undefined : naming };
+      const isDisplaced = nameMatch === 'partial' && isNamedRecordHidden;
+      return { ...withRejection(found, rejectionFor(id)), nameMatch: isDisplaced ? undefined : nameMatch };
     }),
     total,
     hint:
@@ -166,8 +166,8 @@ export function* searchIncrementally(
  * the guests on that node, and two clusters can have a guest of the same name.
  */
 export function isUnambiguous(hits: readonly SearchHit[]): boolean {
-  const best = hits.some(({ naming }) => naming === 'exact') ? 'exact' : 'partial';
-  return hits[0]?.naming === best && hits.filter(({ naming }) => naming === best).length === 1;
+  const best = hits.some(({ nameMatch }) => nameMatch === 'exact') ? 'exact' : 'partial';
+  return hits[0]?.nameMatch === best && hits.filter(({ nameMatch }) => nameMatch === best).length === 1;
 }
 
 /** A search that pauses after each cluster, and yields the number of records that it has examined there. */
@@ -177,7 +177,7 @@ interface Match {
   readonly id: string;
   readonly entry: ClusterEntry;
   readonly rank: number;
-  readonly naming?: Naming | undefined;
+  readonly nameMatch?: NameMatch | undefined;
   readonly severity: number;
 }
 
@@ -319,8 +319,8 @@ function rankWithRejection(
   return words.length === 0 ? rank + remedyRank : rank;
 }
 
-/** A name can be typed with spaces, as in "web 2" and "vm 105", or beside that of the record's cluster or node. */
-function namingOf({ names, cluster, node }: Candidate, words: readonly string[]): Naming | undefined {
+/** Accepts spaces as separators, as in "web 2" and "vm 105", and ignores the record's own cluster and node. */
+function matchName({ names, cluster, node }: Candidate, words: readonly string[]): NameMatch | undefined {
   if (words.length === 0) return undefined;
   const own = words.filter((word) => word !== node && !cluster.includes(word));
   const spellings = [words, own].flatMap((parts) =>
@@ -328,7 +328,7 @@ function namingOf({ names, cluster, node }: Candidate, words: readonly string[])
   );
   if (spellings.some((spelling) => names.includes(spelling))) return 'exact';
   const isInName = own.every((word) => names[0]?.includes(word));
-  // A part of a number is another number.
+  // Digits alone must match exactly, so that "105" does not select VM 1050.
   return isInName && own.some((word) => /\D/.test(word)) ? 'partial' : undefined;
 }
 
@@ -343,15 +343,15 @@ function withRejection(searchHit: SearchHit, rejection: OperationRejection | nul
   };
 }
 
-/** Returns 0 for an exact match, then a prefix match, a part of the name, a problem, and any other match. */
+/** Ranks exact matches first, then prefixes, substrings of the name, problems, and all other matches. */
 function rankOf(
   { names, severity }: Candidate,
-  naming: Naming | undefined,
+  nameMatch: NameMatch | undefined,
   words: readonly string[],
 ): number {
-  if (naming === 'exact') return 0;
+  if (nameMatch === 'exact') return 0;
   if (words.some((word) => names.some((name) => name.startsWith(word)))) return 1;
-  if (naming === 'partial') return partialRank;
+  if (nameMatch === 'partial') return partialRank;
   return severity > 0 ? problemRank : 3;
 }
 
