@@ -155,6 +155,7 @@ function identifyGuests(
     const { vmid, kind, node } = guest;
     const isNew = creationsSince(reader, vmid, saved?.readAtMs ?? 0)[0]?.type.endsWith('create');
     const before = isNew ? undefined : savedRowOf(guest, saved, profiles.currentOf(guest));
+    const setup = withSavedSetup(setups.get(vmid), before?.setup, readAtMs);
     const identity = {
       vmid,
       kind,
@@ -162,7 +163,8 @@ function identifyGuests(
       name: ownName(guest) ?? before?.name ?? guest.name,
       isTemplate: guest.template,
       profile: profiles.get(vmid) ?? before?.profile,
-      setup: withSavedSetup(setups.get(vmid), before?.setup, readAtMs),
+      // The storage map keeps these, and many guests have the same setup.
+      setup: deepEqual(setup, before?.setup) ? before?.setup : setup && internJson(setup),
     };
     return { guest, identity, before, formerVmids: reader.stored.series.formerVmidsOf(vmid) };
   });
@@ -191,7 +193,6 @@ function toRow(
   if (before !== undefined && deepEqual(before, row)) return before;
   return {
     ...row,
-    setup: row.setup && internJson(row.setup),
     diskStorages: row.diskStorages && internJson(row.diskStorages),
   };
 }
