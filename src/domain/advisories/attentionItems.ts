@@ -36,7 +36,10 @@ export function attentionItems(
   return model.alarms.raised(entry.id).flatMap((alarm) => {
     const fields = alarm.kind === 'guestsLost' ? lostGuestFields(entry) : advisoryFields(alarm);
     if (fields === undefined) return [];
-    const remedies = describeRemedies(entry, withoutFutileRemedies(entry, alarm, futileAttempts).actions);
+    const remedies = describeRemedies(
+      entry,
+      withoutFutileRemedies(model, entry, alarm, futileAttempts).actions,
+    );
     const dismissal = findDismissal(dismissals, fields, nowMs) ?? silenceOfKind(entry, alarm, nowMs);
     return {
       ...fields,

@@ -3,9 +3,9 @@ import { operations } from '../../contract/operate/operations.ts';
 import { blockerMessage } from '../../contract/operate/preconditions.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
+import type { RelatedRecordLookup } from '../model/relatedRecordLookup.ts';
 import type { Alarm } from './alarm.ts';
 import { evidenceMessages as messages } from './evidence/evidenceMessages.ts';
-import { stripConnectionId } from './fleetAlarms.ts';
 import { vmidOf } from './guestNames.ts';
 
 /** Keeps an alarm from offering a remedy that has just changed nothing, or that needs an offline node. */
@@ -49,6 +49,7 @@ export function placeOf(options: unknown): string | undefined {
 
 /** Marks the futile buttons, and says why. An operation on several guests keeps those for which it may work. */
 export function withoutFutileRemedies(
+  records: RelatedRecordLookup,
   entry: ClusterEntry,
   alarm: Alarm,
   attempts: readonly FutileAttempt[],
@@ -56,7 +57,7 @@ export function withoutFutileRemedies(
   let note: string | null = null;
   const actions = alarm.actions.map((button): ActionButton => {
     const obstacles = [
-      ...findOfflineGuests(entry, button),
+      ...findOfflineGuests(records, entry.id, button),
       ...attempts
         .filter((attempt) => repeats(entry, alarm, button, attempt))
         .map((attempt) => ({
@@ -79,14 +80,17 @@ export function withoutFutileRemedies(
 }
 
 /** Returns the guests for which a button's operation needs a node that is offline. */
-function findOfflineGuests({ record, connection }: ClusterEntry, { action }: ActionButton) {
+function findOfflineGuests(records: RelatedRecordLookup, clusterId: string, { action }: ActionButton) {
   if (action.kind !== 'operate' && action.kind !== 'rootCommand') return [];
   if (operations[action.operation].preconditions.needsNode !== true) return [];
-  const { store } = connection.connection;
+  const nodes = [...records.index(clusterId).ids.node].map((id) => records.node(id));
+  const offline = nodes.filter((node) => node?.online === false);
+  // This runs after every poll, and a button can have a thousand guests.
+  if (offline.length === 0) return [];
   return action.ids.flatMap((id) => {
-    const guest = store.list('guests').get(stripConnectionId(id, connection.id));
-    const node = guest && store.list('nodes').get(`node:${record.key}/${guest.node}`);
-    return guest && node?.online === false
+    const guest = records.guest(id);
+    const node = offline.find((candidate) => candidate?.name === guest?.node);
+    return guest && node
       ? { vmid: guest.vmid, text: blockerMessage({ code: 'node_offline', node: node.name }, guest) }
       : [];
   });

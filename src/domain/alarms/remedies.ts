@@ -140,7 +140,7 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       const advice = adviceFor(verb, options);
       const flags = (action.options ? null : haFixWords(entry, verb, ids[0])) ?? optionWords(verb, options);
       if (verb === 'create_backup_job' && options.retention === undefined) flags.push('--auto-retention');
-      const command = proxbox(cliCommandOf(verb), ...subjectWords(verb, ids), ...flags);
+      const command = proxbox(cliCommandOf(verb), ...subjectWords(verb, ids, vmids), ...flags);
       return { verb, vmids, node, options, command, ...(advice !== null && { advice }) };
     }
     default:
@@ -148,10 +148,13 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
   }
 }
 
-function subjectWords(operation: OperationName, ids: readonly string[]): readonly (string | number)[] {
+function subjectWords(
+  operation: OperationName,
+  ids: readonly string[],
+  vmids: readonly number[],
+): readonly (string | number)[] {
   if (actsOn(operation, 'cluster')) return [];
   if (!actsOn(operation, 'guest', 'newGuest', 'haResource')) return ids.map(nameOf);
-  const vmids = vmidsOf(ids);
   const isSingle = isGuestOperation(operation) && declarationOf(operation).singleGuestReason !== undefined;
   return vmids.length === 0 || (vmids.length > 1 && isSingle) ? ['GUEST'] : vmids;
 }

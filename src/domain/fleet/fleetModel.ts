@@ -14,7 +14,7 @@ import { ChangeEvents } from '../model/changeEvents.ts';
 import { EvaluatedRecords } from '../model/evaluatedRecords.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry, ModelConnection, OpenConnection } from '../model/fleetRecordLookup.ts';
-import { hasSameIndexedFields } from '../model/indexedFields.ts';
+import { hasSameIndexedFields, isRenamedGuest } from '../model/indexedFields.ts';
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
 import { prepareForOneTurn } from '../model/preparation.ts';
@@ -312,6 +312,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     for (const id of removed) this.byId.delete(id);
     const changed: string[] = [];
     const renamed: string[] = [];
+    const clustersOfGuests = new Set<string>();
     for (const recordId of update.changed) {
       const id = toFleetId(connectionId, recordId);
       const record = openConnection.entry.connection.store.get(recordId);
@@ -319,9 +320,12 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
       const before = this.byId.get(id);
       if (hasSameIndexedFields(before, record) && !this.indexer.dependsOnDisks(id)) change.changed.add(id);
       else changed.push(id);
-      if (before !== undefined && 'haManaged' in before && before.name !== record.name) renamed.push(id);
+      if (isRenamedGuest(before, record)) renamed.push(id);
+      if ('haManaged' in record) clustersOfGuests.add(record.cluster);
       this.byId.set(id, record);
     }
+    for (const key of clustersOfGuests)
+      this.index(toFleetId(connectionId, `cluster:${key}`)).guestRevision += 1;
     this.indexer.update({ removed, changed, renamed }, change);
   }
 

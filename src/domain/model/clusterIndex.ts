@@ -60,6 +60,8 @@ export class ClusterIndex {
   readonly guestCounts = { managed: 0, notManaged: 0, unknown: 0, templates: 0 };
   /** Increases whenever a record is added, removed or renamed, or its indexed fields change. */
   revision = 0;
+  /** Increases whenever the record of a guest is replaced, whichever field has changed. */
+  guestRevision = 0;
   /**
    * The values of each `RevisionCache`. They are stored here because a `WeakMap` would lengthen garbage collection
    * pauses.

@@ -56,6 +56,12 @@ export function differsOnlyInLoad(before: FleetRecord | undefined, after: FleetR
   );
 }
 
+/** Whether a record is a guest whose label has changed. A VM can be replaced by a container between two polls. */
+export function isRenamedGuest(before: FleetRecord | undefined, after: FleetRecord): boolean {
+  if (before === undefined || !('haManaged' in before) || !('haManaged' in after)) return false;
+  return before.name !== after.name || before.kind !== after.kind;
+}
+
 /** Whether a record is a guest and only its load, backups or local resources have changed. No index uses those fields. */
 export function hasSameIndexedFields(before: FleetRecord | undefined, after: FleetRecord): boolean {
   if (before === undefined || before === after || !('haManaged' in after)) return false;

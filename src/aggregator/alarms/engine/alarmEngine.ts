@@ -384,6 +384,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       else this.#predictions.ensureRecovery(entry.id);
     }
     const hasChanged = state.apply({
+      model: this.model,
       entry,
       ruleAlarms: this.model.alarms.raised(entry.id),
       shownAlarms: this.model.alarms.forCluster(entry.id),

@@ -1,7 +1,7 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { utcOffsetMinutes } from '../../../base/formatTime.ts';
 import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
-import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
+import type { AlarmDisplay, AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
@@ -9,13 +9,14 @@ import { alarmKind } from '../../../domain/alarms/alarmKinds.ts';
 import { withEvidence } from '../../../domain/alarms/evidence/withEvidence.ts';
 import { stripConnectionId, toAlarmDisplay, toFleetAlarm } from '../../../domain/alarms/fleetAlarms.ts';
 import { type FutileAttempt, withoutFutileRemedies } from '../../../domain/alarms/futileRemedies.ts';
-import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import type { ClusterEntry, FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { isLoadingCeph } from '../../../domain/prediction/predictionMonitor.ts';
 import { internalCephStorages } from '../../../domain/states/cephStates.ts';
 
 /** Holds the current alarms of one cluster, with their start times. */
 
 export interface ClusterEvaluation {
+  readonly model: FleetModel;
   readonly entry: ClusterEntry;
   /** The alarms that the rules raised. The same array instance is passed until the cluster changes. */
   readonly ruleAlarms: readonly Alarm[];
@@ -52,6 +53,8 @@ export class ClusterAlarmState {
   readonly #openAlarms = new Map<string, FleetAlarm>();
   #firstEvaluationMs: number | null = null;
   readonly #evidence = new Map<string, AlarmEvidence>();
+  /** The display of each alarm at the last evaluation, with the alarm that it was made from. */
+  #displays = new Map<string, { readonly source: Alarm; readonly display: AlarmDisplay }>();
   #isOutdated = false;
 
   /** The alarms with the advisories. */
@@ -116,7 +119,7 @@ export class ClusterAlarmState {
       const id = stripConnectionId(raised.id, raised.connectionId);
       const alarm = withEvidence(
         entry,
-        withoutFutileRemedies(entry, raised, input.futileAttempts),
+        withoutFutileRemedies(input.model, entry, raised, input.futileAttempts),
         this.#evidence.get(id),
       );
       // The system clock may have been set back, so no start is later than now.
@@ -129,10 +132,12 @@ export class ClusterAlarmState {
         alarmKind(alarm.kind).usesFirstSeenTime === true && firstSeenMs < firstEvaluationMs;
       return {
         alarm: toFleetAlarm(alarm, entry, firstSeenMs, !shown.has(raised)),
-        display: toAlarmDisplay(alarm, alarm.sinceMs !== null || isStartRestored),
+        display: this.#displayOf(id, alarm, alarm.sinceMs !== null || isStartRestored),
+        source: alarm,
         evidence: alarm.evidence,
       };
     });
+    this.#displays = new Map(rows.map(({ alarm, source, display }) => [alarm.id, { source, display }]));
     const current = new Set(rows.map(({ alarm }) => alarm.id));
     for (const [id, alarm] of this.#openAlarms)
       if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
@@ -152,6 +157,14 @@ export class ClusterAlarmState {
     this.#alarms = rows.map(({ alarm }) => alarm);
     for (const alarm of this.#alarms) this.#openAlarms.set(alarm.id, alarm);
     return true;
+  }
+
+  /** Reuses the display of an unchanged alarm, because converting and comparing a thousand guest IDs is slow. */
+  #displayOf(id: string, alarm: Alarm, hasStartTime: boolean): AlarmDisplay {
+    const last = this.#displays.get(id);
+    return last?.display.hasStartTime === hasStartTime && deepEqual(last.source, alarm)
+      ? last.display
+      : toAlarmDisplay(alarm, hasStartTime);
   }
 
   /** The start times cover the whole fleet, so most of their changes concern other clusters. */

@@ -1,4 +1,6 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
 import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
+import { RevisionCache } from '../../model/revisionCache.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { alarmKind } from '../alarmKinds.ts';
@@ -50,12 +52,25 @@ export function advisoryAlarms(
   const current = found.flatMap((item) => {
     if (known.has(item.id)) return [];
     known.add(item.id);
-    const guests = guestsWithVmids({ source, entry }, item.vmids);
+    const guests = guestsOf(source, entry, item);
     // A guest can be deleted after the check.
     return guests.length === 0 && item.vmids.length > 0 ? [] : toAlarm(source, entry, item, guests);
   });
   const unconfirmed = previous.filter((alarm) => isAbsent(alarm) && isUnconfirmed(source, entry, alarm));
   return [...current, ...unconfirmed];
+}
+
+/** Caches the guest lists, because an advisory can name thousands of guests for months. */
+const guestLists = new RevisionCache<Pick<Advisory, 'vmids'> & Pick<Alarm, 'guests'>>();
+
+/** Returns the listed guests of an advisory. The same array instance is returned until its contents change. */
+function guestsOf(source: AlarmSource, entry: ClusterEntry, { id, vmids }: Advisory): readonly AlarmGuest[] {
+  return guestLists.get(
+    source.index(entry.id),
+    id,
+    () => ({ vmids, guests: guestsWithVmids({ source, entry }, vmids) }),
+    (last) => deepEqual(last.vmids, vmids),
+  ).guests;
 }
 
 /** Whether an advisory about backups is absent only because a backup storage cannot be read. */
@@ -72,10 +87,15 @@ function isUnconfirmed(source: AlarmSource, entry: ClusterEntry, { kind, guests 
   return unknown.length > 0 && [...source.index(entry.id).ids.storage].some(isUnreachable);
 }
 
-function toAlarm(source: AlarmSource, entry: ClusterEntry, item: Advisory, guests: AlarmGuest[]): Alarm {
+function toAlarm(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  item: Advisory,
+  guests: readonly AlarmGuest[],
+): Alarm {
   const { kind, message, explanation, vmids: _vmids, dismissed, ...advisory } = item;
   const { description, remedy, isInformational } = alarmKind(kind);
-  const { buttons, instruction } = advisoryFix(source, entry.id, item);
+  const { buttons, instruction } = advisoryFix(source, entry.id, item, guests);
   return clusterAlarm(entry, {
     kind,
     id: alarmIdOf(kind, entry.id, item.id === kind ? undefined : item.id),

@@ -10,6 +10,7 @@ import {
   retentionButton,
   withFollowUp,
 } from '../../text/operationButtons.ts';
+import type { AlarmGuest } from '../alarm.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 import { vmidOf } from '../guestNames.ts';
 import { backupJobButtons, withStorageAdvice } from '../rules/backupJobButtons.ts';
@@ -176,8 +177,13 @@ const fixes: Readonly<Record<AdvisoryKind, (context: ItemContext) => AdvisoryFix
 };
 
 /** Returns the fix of an advisory, or the page of Proxbox or Proxmox on which the user makes it. */
-export function advisoryFix(model: AlarmSource, clusterId: string, item: Advisory): AdvisoryFix {
-  const ids = item.vmids.slice(0, 1_000).map((vmid) => model.guestId(clusterId, vmid));
+export function advisoryFix(
+  model: AlarmSource,
+  clusterId: string,
+  item: Advisory,
+  guests: readonly AlarmGuest[],
+): AdvisoryFix {
+  const ids = guests.slice(0, 1_000).map(({ id }) => id);
   return fixes[item.kind]({ model, clusterId, item, ids });
 }
 

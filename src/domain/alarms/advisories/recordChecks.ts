@@ -4,7 +4,9 @@ import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy, needsBackup, testCopyTag } from '../../../contract/model/guests/testCopy.ts';
 import { missingBackupQuery, recordedHealth } from '../../backups/backupHealth.ts';
 import { recordedHealthCounts } from '../../backups/recordedHealthCounts.ts';
+import type { ClusterIndex } from '../../model/clusterIndex.ts';
 import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
+import { RevisionCache } from '../../model/revisionCache.ts';
 import { storageLabel } from '../../text/labels.ts';
 import type { Alarm } from '../alarm.ts';
 import { alarmKind } from '../alarmKinds.ts';
@@ -25,6 +27,19 @@ const backupRisks = [
   ['unsavedDisks', 'unsavedDisks'],
 ] as const;
 
+/** The findings that depend only on the records of a cluster's guests. */
+interface GuestFindings {
+  readonly guestRevision: number;
+  readonly missing: readonly Advisory[];
+  readonly risks: readonly Advisory[];
+  readonly testCopies: readonly Advisory[];
+  readonly atRisk: readonly Guest[];
+  readonly uncheckedCount: number;
+}
+
+/** The checks run several times per poll, but a server's guests rarely change. */
+const cachedFindings = new RevisionCache<GuestFindings>();
+
 /**
  * Checks the backups, the failure tolerance and the test copies of a cluster.
  *
@@ -36,22 +51,50 @@ export function checkRecords(
   alarms: readonly Alarm[],
 ): CheckResult {
   if (entry.record.onlyMyGuests) return { items: [], notChecked: [] };
-  // This runs after every poll, so one pass leaves only the few guests that can have a finding.
-  const guests: Guest[] = [];
-  for (const id of source.index(entry.id).ids.guest) {
-    const guest = source.guest(id);
-    if (guest !== undefined && (!isBackedUp(guest) || isTestCopy(guest))) guests.push(guest);
-  }
-  guests.sort((a, b) => a.vmid - b.vmid);
-  const copies = guestAdvisory(guests.filter(isTestCopy), {
-    kind: 'testCopies',
-    query: `tag:${testCopyTag}`,
-  });
+  const index = source.index(entry.id);
+  const findings = cachedFindings.get(
+    index,
+    '',
+    () => checkGuests(source, index),
+    ({ guestRevision }) => guestRevision === index.guestRevision,
+  );
   return joinResults([
-    checkBackups(entry, guests.filter(needsBackup), alarms),
+    checkBackups(entry, findings, alarms),
     checkTolerance(source, entry),
-    { items: copies, notChecked: [] },
+    { items: findings.testCopies, notChecked: [] },
   ]);
+}
+
+function checkGuests(source: AlarmSource, { ids, guestRevision }: ClusterIndex): GuestFindings {
+  const candidates: Guest[] = [];
+  for (const id of ids.guest) {
+    const guest = source.guest(id);
+    if (guest !== undefined && (!isBackedUp(guest) || isTestCopy(guest))) candidates.push(guest);
+  }
+  candidates.sort((a, b) => a.vmid - b.vmid);
+  const guests = candidates.filter(needsBackup);
+  const healths = guests.map(recordedHealth);
+  const withHealth = (health: string): Guest[] => guests.filter((_guest, index) => healths[index] === health);
+  return {
+    guestRevision,
+    missing: guestAdvisory(withHealth('missing'), {
+      kind: 'noBackup',
+      query: missingBackupQuery(healths.includes('awaitingFirst')),
+    }),
+    risks: backupRisks.flatMap(([field, kind]) =>
+      guestAdvisory(
+        guests.filter(({ backup }) => backup?.[field] !== undefined),
+        { kind, explanation: messages[`${kind}Detail`]() },
+      ),
+    ),
+    testCopies: guestAdvisory(candidates.filter(isTestCopy), {
+      kind: 'testCopies',
+      query: `tag:${testCopyTag}`,
+    }),
+    atRisk: withHealth('atRisk'),
+    uncheckedCount: withHealth('unknown').filter(({ backup }) => backup?.possiblySharedStorage === undefined)
+      .length,
+  };
 }
 
 function isBackedUp({ backup }: Guest): boolean {
@@ -60,40 +103,19 @@ function isBackedUp({ backup }: Guest): boolean {
 
 function checkBackups(
   { record }: ClusterEntry,
-  guests: readonly Guest[],
+  { missing, risks, atRisk, uncheckedCount: count }: GuestFindings,
   alarms: readonly Alarm[],
 ): CheckResult {
-  const healths = guests.map(recordedHealth);
-  const withHealth = (health: string): Guest[] => guests.filter((_guest, index) => healths[index] === health);
-  const missing = withHealth('missing');
-  const atRisk = withHealth('atRisk');
-  const risks = backupRisks.flatMap(([field, kind]) =>
-    guestAdvisory(
-      guests.filter(({ backup }) => backup?.[field] !== undefined),
-      { kind, explanation: messages[`${kind}Detail`]() },
-    ),
-  );
-  const reported = new Set([
-    ...risks.flatMap(({ kind, vmids }) => (alarmKind(kind).isInformational ? [] : vmids)),
-    ...alarms
-      .filter((alarm) => alarmKind(alarm.kind).area === 'backups' && needsAttention(alarm))
-      .flatMap((alarm) => alarm.guests.map(({ id }) => vmidOf(id))),
-  ]);
-  const others = atRisk.filter(({ vmid }) => !reported.has(vmid));
+  const others = withoutReported(atRisk, risks, alarms);
   const uncovered = new Set(record.backups?.uncoveredVmids);
   const lackOnlyJobs = others.every(({ vmid }) => uncovered.has(vmid));
   const counts = recordedHealthCounts(record.backups);
   // An older server counts problems that the records of its guests do not show.
-  const unnamedCount = (counts.missing ?? 0) + (counts.atRisk ?? 0) - missing.length - atRisk.length;
-  const count = withHealth('unknown').filter(
-    ({ backup }) => backup?.possiblySharedStorage === undefined,
-  ).length;
+  const namedCount = (missing[0]?.vmids.length ?? 0) + atRisk.length;
+  const unnamedCount = (counts.missing ?? 0) + (counts.atRisk ?? 0) - namedCount;
   return {
     items: [
-      ...guestAdvisory(missing, {
-        kind: 'noBackup',
-        query: missingBackupQuery(healths.includes('awaitingFirst')),
-      }),
+      ...missing,
       ...risks,
       ...(others.length === 0 && unnamedCount > 0
         ? [unnamedBackupRisk(unnamedCount)]
@@ -105,6 +127,22 @@ function checkBackups(
     ],
     notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
   };
+}
+
+/** Omits the guests whose backup problem another advisory or an alarm reports. */
+function withoutReported(
+  guests: readonly Guest[],
+  risks: readonly Advisory[],
+  alarms: readonly Alarm[],
+): Guest[] {
+  if (guests.length === 0) return [];
+  const reported = new Set([
+    ...risks.flatMap(({ kind, vmids }) => (alarmKind(kind).isInformational ? [] : vmids)),
+    ...alarms
+      .filter((alarm) => alarmKind(alarm.kind).area === 'backups' && needsAttention(alarm))
+      .flatMap((alarm) => alarm.guests.map(({ id }) => vmidOf(id))),
+  ]);
+  return guests.filter(({ vmid }) => !reported.has(vmid));
 }
 
 function unnamedBackupRisk(count: number): Advisory {
