@@ -15,6 +15,7 @@ import type { BackupListing } from './backupListing.ts';
 import { backupReadTimeoutMs, parseBackupName } from './backupListing.ts';
 import type { BackupEvidence, BackupSubject, SavedContent } from './judgeBackups.ts';
 import { judgeBackups, judgeListings } from './judgeBackups.ts';
+import type { RestoreInPlace } from './savedInspections.ts';
 import type { IdChange } from './storedEvidence.ts';
 
 /** Reads what a verdict on a guest's backups needs beyond their list. */
@@ -42,23 +43,32 @@ export async function readBackupSubject(
   };
 }
 
-/** Returns when a guest was restored, if an inspected backup shows that it had the same VMID before. */
+/**
+ * Returns a guest's last restore, if an inspected backup shows that it had the same VMID before.
+ *
+ * @param restoredAtMs the last restore to its VMID on any node. Its origin shows only those on its current node.
+ */
 export function findRestoreInPlace(
   vmid: number,
   listings: readonly BackupListing[],
   evidence: BackupEvidence,
-): number | null {
+  restoredAtMs: number,
+): RestoreInPlace | undefined {
   const origin = evidence.subject?.origin;
-  if (typeof origin !== 'object' || origin.type !== 'restore') return null;
-  const hasEarlierBackup = judgeListings(listings, evidence).some(
+  const atMs = Math.max(
+    restoredAtMs,
+    typeof origin === 'object' && origin.type === 'restore' ? origin.at * 1000 : 0,
+  );
+  if (atMs === 0) return undefined;
+  const ctime = judgeListings(listings, evidence).find(
     ({ volume: { volid, ctime }, verdict }) =>
       verdict === 'usable' &&
       typeof evidence.saved?.get(volid) === 'object' &&
       parseBackupName(volid)?.vmid === vmid &&
       ctime !== null &&
-      ctime <= origin.at,
-  );
-  return hasEarlierBackup ? origin.at * 1000 : null;
+      ctime * 1000 <= atMs,
+  )?.volume.ctime;
+  return ctime == null ? undefined : { atMs, backupAtMs: ctime * 1000 };
 }
 
 /** Follows the changes back from the current IDs. A guest that was replaced between two reads also looks changed. */

@@ -1,3 +1,4 @@
+import { deepEqual } from '../../../base/deepEqual.ts';
 import type { BackupLog } from '../../../pve/backupLog.ts';
 import type { BackupCommand } from '../../../pve/backupSelection.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
@@ -7,6 +8,8 @@ import type { NodeTasksEvent } from '../tasks/taskHistory.ts';
 
 /** How many finished tasks of a node are kept. */
 const maxRunsPerNode = 500;
+/** How many creations and deletions are kept per VMID. A build pipeline reuses one many times a day. */
+const maxReplacements = 20;
 
 /** After these tasks, earlier backups of the VMID belong to another guest. */
 const createOrDestroyTaskTypes: ReadonlySet<string> = new Set([
@@ -49,6 +52,12 @@ export function hasRunToEnd(run: BackupRun): boolean {
   return hasSucceeded(run) || run.status === 'job errors' || run.log?.failedHook?.phase === 'job-end';
 }
 
+/** A task that created or destroyed a guest. */
+interface Replacement {
+  readonly atMs: number;
+  readonly isCreation: boolean;
+}
+
 /** The backup tasks of a cluster, and what their logs report. Tasks are kept after Proxmox stops listing them. */
 export class BackupHistory {
   /** Increases with every change. */
@@ -60,8 +69,8 @@ export class BackupHistory {
   readonly #series = new Map<string, BackupSeries>();
   /** When the last guest with each VMID was created or destroyed. */
   readonly #replacedAtMs = new Map<number, number>();
-  /** The same, according to the nodes' own lists, which reach further back. */
-  readonly #archivedReplacedAtMs = new Map<number, number>();
+  /** The last creations and deletions, newest first. They include those in the nodes' own lists, which reach further back. */
+  readonly #replacements = new Map<number, readonly Replacement[]>();
   readonly #restoredAtMs = new Map<number, number>();
 
   get nodes(): string[] {
@@ -90,7 +99,13 @@ export class BackupHistory {
 
   /** Returns since when the backup tasks of a VMID are those of its current guest, or 0. */
   ownTasksSinceMs(vmid: number): number {
-    return Math.max(this.replacedAtMs(vmid), this.#archivedReplacedAtMs.get(vmid) ?? 0);
+    return this.#replacements.get(vmid)?.[0]?.atMs ?? 0;
+  }
+
+  /** Returns when a task created the guest that had a VMID at a time, or 0 if it got the VMID in another way. */
+  creationBefore(vmid: number, timeMs: number): number {
+    const last = this.#replacements.get(vmid)?.find(({ atMs }) => atMs <= timeMs);
+    return last?.isCreation ? last.atMs : 0;
   }
 
   /** Returns when the last restore to this VMID ended, or 0. */
@@ -100,7 +115,7 @@ export class BackupHistory {
 
   /** Adds the backup tasks of a task list. */
   add(tasks: readonly ClusterTask[]): void {
-    this.#recordReplacements(this.#replacedAtMs, tasks);
+    this.#recordReplacements(tasks, 'cluster');
     this.#addRuns(tasks);
   }
 
@@ -122,7 +137,7 @@ export class BackupHistory {
   /** Adds the backup tasks of a node's own list, and removes the running ones that it lacks. */
   addNodeTasks({ tasks, vanished }: NodeTasksEvent): void {
     // A guest that was deleted long ago may have been restored since, so the backups' content decides whose they are.
-    this.#recordReplacements(this.#archivedReplacedAtMs, tasks);
+    this.#recordReplacements(tasks, 'node');
     this.#addRuns(tasks);
     for (const { node, upid } of vanished) {
       const run = this.#byNode.get(node ?? '')?.get(upid);
@@ -145,13 +160,27 @@ export class BackupHistory {
       if ((series.succeeded.get(vmid)?.startMs ?? -1) <= run.startMs) series.succeeded.set(vmid, updated);
   }
 
-  #recordReplacements(timesMs: Map<number, number>, tasks: readonly ClusterTask[]): void {
+  #recordReplacements(tasks: readonly ClusterTask[], list: 'cluster' | 'node'): void {
     for (const { type, vmid, startMs, status } of tasks) {
       if (!createOrDestroyTaskTypes.has(type) || status !== 'OK' || vmid === null) continue;
-      if (startMs <= (timesMs.get(vmid) ?? 0)) continue;
-      timesMs.set(vmid, startMs);
-      this.version += 1;
+      if (list === 'cluster' && startMs > this.replacedAtMs(vmid)) {
+        this.#replacedAtMs.set(vmid, startMs);
+        this.version += 1;
+      }
+      this.#addReplacement(vmid, { atMs: startMs, isCreation: type.endsWith('create') });
     }
+  }
+
+  #addReplacement(vmid: number, replacement: Replacement): void {
+    const known = this.#replacements.get(vmid) ?? [];
+    if (known.some((other) => deepEqual(other, replacement))) return;
+    // Within one second, a creation follows a deletion.
+    const newest = [...known, replacement]
+      .sort((a, b) => b.atMs - a.atMs || Number(b.isCreation) - Number(a.isCreation))
+      .slice(0, maxReplacements);
+    if (!newest.includes(replacement)) return;
+    this.#replacements.set(vmid, newest);
+    this.version += 1;
   }
 
   #set(run: BackupRun): void {

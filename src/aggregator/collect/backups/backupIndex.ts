@@ -1,6 +1,7 @@
 import type { BackupProblemTarget } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { type BackupHistory, type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { DeletedGuests } from './deletedGuests.ts';
+import type { RestoreInPlace } from './savedInspections.ts';
 import {
   type BackupCandidate,
   findJobsForRun,
@@ -22,8 +23,8 @@ export interface BackupSources {
   readonly deletedGuests: Pick<DeletedGuests, 'includes'>;
   /** Returns when a guest was created according to the guest itself, or 0 if that is not known. */
   readonly createdAtMs: (vmid: number) => number;
-  /** Returns when a restore brought back the guest that had this VMID before, or 0 if that is not known. */
-  readonly restoredInPlaceAtMs: (vmid: number) => number;
+  /** Returns the restore that brought back the guest that had this VMID before, if one is known. */
+  readonly restoreInPlace: (vmid: number) => RestoreInPlace | undefined;
   readonly timeZoneOf: (node: string) => string | null;
   readonly nowMs: number;
 }
@@ -84,12 +85,18 @@ export class BackupIndex {
     return this.successfulBackups(vmid).filter(({ run }) => !this.isNewerThan(vmid, run));
   }
 
-  /** Whether the guest that has a VMID now is known to have been created after a task started. */
+  /** Whether the guest that has a VMID now is known to have been created, or to have returned to it, after a task started. */
   isNewerThan(vmid: number, { startMs }: Pick<BackupRun, 'startMs'>): boolean {
-    const { history, createdAtMs, restoredInPlaceAtMs } = this.sources;
+    const { history, createdAtMs, restoreInPlace } = this.sources;
+    if (createdAtMs(vmid) > startMs) return true;
     const replacedAtMs = history.ownTasksSinceMs(vmid);
+    if (replacedAtMs <= startMs) return false;
+    const restore = restoreInPlace(vmid);
+    // Another guest may have had the VMID between the deletion and the restore.
     return (
-      createdAtMs(vmid) > startMs || (replacedAtMs > startMs && replacedAtMs > restoredInPlaceAtMs(vmid))
+      restore === undefined ||
+      replacedAtMs > restore.atMs ||
+      history.creationBefore(vmid, startMs) > restore.backupAtMs
     );
   }
 

@@ -14,7 +14,7 @@ import type { GuestProfiles } from './guestProfiles.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import { judgeBackups, judgeListings } from './judgeBackups.ts';
 import { unexpectedFailure } from './readFailure.ts';
-import { hashProfile, type SavedInspection } from './savedInspections.ts';
+import { hashProfile, type RestoreInPlace, type SavedInspection } from './savedInspections.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
 /** Inspects each guest's newest backups in the background, one guest at a time. */
@@ -81,8 +81,8 @@ export class BackupInspector {
   readonly #singleFlight = new SingleFlight<void>();
   /** The inspections from before a restart that have not been compared with their guests yet. */
   readonly #restored = new Map<number, SavedInspection>();
-  /** When each guest was last restored from a backup that it had under the same VMID. It outlasts that backup. */
-  readonly #restoredInPlaceAtMs = new Map<number, number>();
+  /** Each guest's last restore from a backup that it had under the same VMID. It outlasts that backup, and a restart. */
+  readonly #restoresInPlace = new Map<number, RestoreInPlace>();
   /** The errors of the guests whose last two inspections have failed, by VMID. */
   readonly failures = new Map<number, string>();
   #restoring: Promise<void> | null = null;
@@ -117,9 +117,9 @@ export class BackupInspector {
     return typeof origin === 'object' && origin.type === 'create' ? origin.at * 1000 : 0;
   }
 
-  /** Returns when a restore brought back the guest that had this VMID before, or 0 if that is not known. */
-  restoredInPlaceAtMs(vmid: number): number {
-    return this.#restoredInPlaceAtMs.get(vmid) ?? 0;
+  /** Returns the restore that brought back the guest that had this VMID before, if one is known. */
+  restoreInPlace(vmid: number): RestoreInPlace | undefined {
+    return this.#restoresInPlace.get(vmid);
   }
 
   /** Whether an inspection has read a guest's configuration, and those in its newest backups. */
@@ -292,13 +292,20 @@ export class BackupInspector {
     listings: readonly BackupListing[],
     inspection: Omit<Inspection, 'hasFinding'>,
   ): void {
-    const { evidence, hasFailed = false } = inspection;
+    const { hasFailed = false, savedForm } = inspection;
+    const evidence = { ...inspection.evidence, kind: kind === 'unknown' ? undefined : kind };
     const keepsFinding = hasFailed && this.#inspectionOf(vmid)?.hasFinding === true;
     const hasFinding =
-      kind !== 'unknown' && listings.some((listing) => hasBadNewestBackup(listing, { ...evidence, kind }));
-    this.#inspections.set(vmid, { ...inspection, hasFinding: hasFinding || keepsFinding });
-    const restoredAtMs = findRestoreInPlace(vmid, listings, evidence);
-    if (restoredAtMs !== null) this.#restoredInPlaceAtMs.set(vmid, restoredAtMs);
+      kind !== 'unknown' && listings.some((listing) => hasBadNewestBackup(listing, evidence));
+    const restoreInPlace =
+      findRestoreInPlace(vmid, listings, evidence, this.#options.restoredAtMs(vmid)) ??
+      this.restoreInPlace(vmid);
+    if (restoreInPlace !== undefined) this.#restoresInPlace.set(vmid, restoreInPlace);
+    this.#inspections.set(vmid, {
+      ...inspection,
+      hasFinding: hasFinding || keepsFinding,
+      savedForm: savedForm && restoreInPlace ? { ...savedForm, restoreInPlace } : savedForm,
+    });
     this.#restored.delete(vmid);
     this.failures.delete(vmid);
     this.#options.changed(vmid);
@@ -339,8 +346,13 @@ export class BackupInspector {
 
   #restore(): Promise<void> {
     this.#restoring ??= this.#options.stored.readInspections().then((inspections) => {
-      for (const saved of inspections)
-        if (!this.#inspections.has(saved.vmid)) this.#restored.set(saved.vmid, saved);
+      for (const saved of inspections) {
+        const { vmid, restoreInPlace } = saved;
+        if (!this.#inspections.has(vmid)) this.#restored.set(vmid, saved);
+        if (restoreInPlace === undefined || this.#restoresInPlace.has(vmid)) continue;
+        this.#restoresInPlace.set(vmid, restoreInPlace);
+        this.#options.changed(vmid);
+      }
     });
     return this.#restoring;
   }

@@ -352,7 +352,7 @@ export class BackupReader implements Disposable {
       hasAllGuests,
       createdAtMs: (vmid) =>
         Math.max(this.profiles.get(vmid)?.createdAtMs ?? 0, this.inspector.createdAtMs(vmid)),
-      restoredInPlaceAtMs: (vmid) => this.inspector.restoredInPlaceAtMs(vmid),
+      restoreInPlace: (vmid) => this.inspector.restoreInPlace(vmid),
       deletedGuests: this.#deletedGuests,
       timeZoneOf: (node) => this.#nodeClocks.value(node)?.timeZone ?? null,
       nowMs: this.#options.clock.now(),

@@ -34,6 +34,10 @@ const contentSchema = z.union([
   z.enum(['damaged', 'unreadable', 'unsupported']),
 ]);
 
+const restoreInPlaceSchema = z.object({ atMs: z.number(), backupAtMs: z.number() });
+/** A restore that brought back a guest under its own VMID, and the time of the backup that proves it. */
+export type RestoreInPlace = z.infer<typeof restoreInPlaceSchema>;
+
 export const savedInspectionsSchema = lenientRows(
   z.object({
     vmid: z.number(),
@@ -44,6 +48,7 @@ export const savedInspectionsSchema = lenientRows(
     profileHash: z.string(),
     inspectedAtMs: z.number(),
     maxAgeMs: z.number(),
+    restoreInPlace: restoreInPlaceSchema.optional(),
   }),
 );
 export type SavedInspection = z.infer<typeof savedInspectionsSchema>[number];

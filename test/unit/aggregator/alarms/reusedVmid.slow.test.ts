@@ -2,8 +2,19 @@ import assert from 'node:assert/strict';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
-import { deleteBackups, hourMs, minuteMs, runBackups } from '../../../support/alarmLifecycle/steps.ts';
+import {
+  deleteBackups,
+  hourMs,
+  migrate,
+  minuteMs,
+  runBackups,
+} from '../../../support/alarmLifecycle/steps.ts';
 import { watchSite } from '../../../support/recovery/recover.ts';
+
+async function backupAlarms(site: Site): Promise<string[]> {
+  await site.run(10 * minuteMs);
+  return site.aggregator.alarms.all().flatMap(({ kind }) => (kind.startsWith('backup') ? kind : []));
+}
 
 describe('a VMID whose guest was deleted before the aggregator started', () => {
   let site: Site;
@@ -26,10 +37,6 @@ describe('a VMID whose guest was deleted before the aggregator started', () => {
     }
     await watchSite(site);
   }
-  async function backupAlarms(): Promise<string[]> {
-    await site.run(10 * minuteMs);
-    return site.aggregator.alarms.all().flatMap(({ kind }) => (kind.startsWith('backup') ? kind : []));
-  }
 
   it("does not miss that guest's backups after another guest is restored to it", async () => {
     await perform(site, deleteBackups(300));
@@ -37,27 +44,27 @@ describe('a VMID whose guest was deleted before the aggregator started', () => {
     const backup = await admin.backUp(301);
     await watchLater();
     await admin.restore(backup, 300, { unique: 1 });
-    assert.deepEqual(await backupAlarms(), []);
+    assert.deepEqual(await backupAlarms(site), []);
 
     await admin.backUp(300);
     await perform(site, deleteBackups(300));
-    assert.deepEqual(await backupAlarms(), ['backupMissing']);
+    assert.deepEqual(await backupAlarms(site), ['backupMissing']);
   });
 
   it("keeps that guest's backup usable after the guest is restored", async () => {
     await admin.restore(ownBackup, 300);
     await watchLater();
-    assert.deepEqual(await backupAlarms(), []);
+    assert.deepEqual(await backupAlarms(site), []);
     assert.match(JSON.stringify(await site.request('GET', '/fleet/backups')), /"verdict":"usable"/);
   });
 
   it("misses that guest's backups if they vanish after it is restored", async () => {
     await admin.restore(ownBackup, 300);
     await watchLater();
-    assert.deepEqual(await backupAlarms(), []);
+    assert.deepEqual(await backupAlarms(site), []);
     await perform(site, deleteBackups(300));
     site.clock.sleep(7 * hourMs);
-    assert.deepEqual(await backupAlarms(), ['backupMissing']);
+    assert.deepEqual(await backupAlarms(site), ['backupMissing']);
   });
 
   for (const isWatched of [false, true])
@@ -65,11 +72,86 @@ describe('a VMID whose guest was deleted before the aggregator started', () => {
       await admin.restore(ownBackup, 300);
       if (isWatched) await watchLater();
       await perform(site, runBackups({ errors: new Map([[300, 'Input/output error']]) }));
-      if (isWatched) assert.deepEqual(await backupAlarms(), ['backupFailed']);
+      if (isWatched) assert.deepEqual(await backupAlarms(site), ['backupFailed']);
       else site.clock.sleep(minuteMs);
       await admin.destroy(300);
       await admin.restore(ownBackup, 300);
       if (!isWatched) await watchLater();
-      assert.deepEqual(await backupAlarms(), ['backupFailed']);
+      assert.deepEqual(await backupAlarms(site), ['backupFailed']);
     });
+});
+
+describe('a guest that was deleted and restored', () => {
+  let site: Site;
+  let admin: ReturnType<typeof guestLives>;
+  let ownBackup: string;
+  beforeEach(async () => {
+    site = new Site({ nodes: 3, guests: 0, ha: 0 });
+    admin = guestLives(site);
+    await admin.create('qemu', 300, 'old');
+    ownBackup = await admin.backUp(300);
+    site.clock.sleep(minuteMs);
+  });
+  afterEach(() => site.dispose());
+
+  async function failAndDestroy(): Promise<void> {
+    await perform(site, runBackups({ errors: new Map([[300, 'Input/output error']]) }));
+    site.clock.sleep(minuteMs);
+    await admin.destroy(300);
+  }
+  async function assertAlarmSurvivesRestart(kind: string): Promise<void> {
+    assert.deepEqual(await backupAlarms(site), [kind]);
+    const sentCount = site.sent.length;
+    await watchSite(site);
+    assert.deepEqual(await backupAlarms(site), [kind]);
+    assert.deepEqual(site.sent.slice(sentCount), []);
+  }
+
+  it('keeps its failed backup', async () => {
+    await watchSite(site);
+    await failAndDestroy();
+    await admin.restore(ownBackup, 300);
+    await assertAlarmSurvivesRestart('backupFailed');
+  });
+
+  it('keeps its failed backup on another node', async () => {
+    await failAndDestroy();
+    await admin.restore(ownBackup, 300);
+    await perform(site, migrate(300, 1));
+    await watchSite(site);
+    await assertAlarmSurvivesRestart('backupFailed');
+  });
+
+  it('keeps its failed backup if another guest was backed up under its VMID in between', async () => {
+    await watchSite(site);
+    await failAndDestroy();
+    await admin.create('qemu', 300, 'interim');
+    await admin.backUp(300);
+    assert.deepEqual(await backupAlarms(site), []);
+    await admin.destroy(300);
+    await admin.restore(ownBackup, 300);
+    await assertAlarmSurvivesRestart('backupFailed');
+  });
+
+  it('misses its vanished backups', async () => {
+    await watchSite(site);
+    await admin.destroy(300);
+    await admin.restore(ownBackup, 300);
+    assert.deepEqual(await backupAlarms(site), []);
+    await perform(site, deleteBackups(300));
+    site.clock.sleep(7 * hourMs);
+    await assertAlarmSurvivesRestart('backupMissing');
+  });
+
+  it('does not pass its failure to a guest that replaces it while the aggregator is stopped', async () => {
+    await watchSite(site);
+    await failAndDestroy();
+    await admin.restore(ownBackup, 300);
+    assert.deepEqual(await backupAlarms(site), ['backupFailed']);
+    await site.stop();
+    await admin.destroy(300);
+    await admin.create('lxc', 300, 'new');
+    await watchSite(site);
+    assert.deepEqual(await backupAlarms(site), []);
+  });
 });
