@@ -90,13 +90,13 @@ export class BackupIndex {
     const { history, createdAtMs, restoreInPlace } = this.sources;
     if (createdAtMs(vmid) > startMs) return true;
     const replacedAtMs = history.ownTasksSinceMs(vmid);
-    if (replacedAtMs <= startMs) return false;
     const restore = restoreInPlace(vmid);
-    // Another guest may have had the VMID between the deletion and the restore.
+    if (restore === undefined || replacedAtMs > restore.atMs) return replacedAtMs > startMs;
+    // Other guests may have had the VMID before the one in the backup, and between it and the restore.
+    const ownCreationMs = history.creationBefore(vmid, restore.backupAtMs);
     return (
-      restore === undefined ||
-      replacedAtMs > restore.atMs ||
-      history.creationBefore(vmid, startMs) > restore.backupAtMs
+      startMs < ownCreationMs ||
+      (startMs < restore.atMs && history.creationBefore(vmid, startMs) > restore.backupAtMs)
     );
   }
 

@@ -133,6 +133,31 @@ describe('a guest that was deleted and restored', () => {
     await assertAlarmSurvivesRestart('backupFailed');
   });
 
+  it('keeps its failed backup if it overwrites that other guest', async () => {
+    await watchSite(site);
+    await failAndDestroy();
+    await admin.create('qemu', 300, 'interim');
+    await admin.backUp(300);
+    site.clock.sleep(minuteMs);
+    await admin.restore(ownBackup, 300, { force: 1 });
+    assert.deepEqual(await backupAlarms(site), ['backupsExposed', 'backupFailed']);
+  });
+
+  it('does not inherit the failure of an earlier guest', async () => {
+    await watchSite(site);
+    await failAndDestroy();
+    await perform(site, deleteBackups(300));
+    site.clock.sleep(minuteMs);
+    await admin.create('lxc', 300, 'new');
+    site.clock.sleep(minuteMs);
+    const backup = await admin.backUp(300, { storage: 'local' });
+    assert.deepEqual(await backupAlarms(site), []);
+    await admin.destroy(300);
+    site.clock.sleep(minuteMs);
+    await admin.restore(backup, 300);
+    assert.deepEqual(await backupAlarms(site), []);
+  });
+
   it('misses its vanished backups', async () => {
     await watchSite(site);
     await admin.destroy(300);
