@@ -85,7 +85,7 @@ export class BackupIndex {
     return this.successfulBackups(vmid).filter(({ run }) => !this.isNewerThan(vmid, run));
   }
 
-  /** Whether the guest that has a VMID now is known to have been created, or to have returned to it, after a task started. */
+  /** Whether a task is known to have started while an earlier guest had this VMID. */
   isNewerThan(vmid: number, { startMs }: Pick<BackupRun, 'startMs'>): boolean {
     const { history, createdAtMs, restoreInPlace } = this.sources;
     if (createdAtMs(vmid) > startMs) return true;

@@ -81,7 +81,7 @@ export class BackupInspector {
   readonly #singleFlight = new SingleFlight<void>();
   /** The inspections from before a restart that have not been compared with their guests yet. */
   readonly #restored = new Map<number, SavedInspection>();
-  /** Each guest's last restore from a backup that it had under the same VMID. It outlasts that backup, and a restart. */
+  /** Each guest's last restore from its own backup. It is kept after that backup is removed, and across restarts. */
   readonly #restoresInPlace = new Map<number, RestoreInPlace>();
   /** The errors of the guests whose last two inspections have failed, by VMID. */
   readonly failures = new Map<number, string>();
