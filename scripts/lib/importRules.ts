@@ -62,6 +62,7 @@ const collectLevels: readonly (readonly string[])[] = [
     'storage',
     'tasks',
     'testCopies',
+    'vmids',
   ],
   ['backupServers', 'details', 'hardware', 'history', 'updates'],
 ];

@@ -18,7 +18,8 @@ const pveCertificateFile = z.object({
   pem: pveText,
   /** SHA-256. */
   fingerprint: pveText,
-  /** Expiry time, in epoch seconds. */
+  /** The start and the end of its validity, in epoch seconds. */
+  notbefore: pveNumber,
   notafter: pveNumber,
 });
 

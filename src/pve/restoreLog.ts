@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import type { pveStorageConfig } from './storageRecords.ts';
 
-/** Finds the backup that a restore task has read. The task's own ID is that of the guest that it creates. */
+/** Finds the backup that a restore task has read, and the VMID that a clone took. The tasks' own IDs are the other end. */
 
 type StorageConfig = z.infer<typeof pveStorageConfig>;
 
@@ -36,6 +36,12 @@ export function findRestoredArchive(log: string): RestoredArchive | null {
   const [name, vmid, day = '', time = ''] = match;
   const namedSeconds = Date.parse(`${day.replaceAll('_', '-')}T${time.replaceAll('_', ':')}Z`) / 1000;
   return { name, vmid: Number(vmid), namedSeconds };
+}
+
+/** Returns the VMID that a clone took. Its log names that since Proxmox VE 9.2. */
+export function findCloneTarget(log: string): number | null {
+  const vmid = /^creating a clone of (?:VM|container) \d+ with ID (\d+)$/m.exec(log)?.[1];
+  return vmid === undefined ? null : Number(vmid);
 }
 
 /** Returns a storage's name, and those of the others that lead to the same namespace of a backup server. */

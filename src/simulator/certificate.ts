@@ -37,7 +37,9 @@ const signingAlgorithm = { name: 'ECDSA', hash: 'SHA-256' };
 export async function createCa(id: string): Promise<CertificateAuthority> {
   const keys = await generateKeyPair();
   const created = await X509CertificateGenerator.createSelfSigned({
+    // A simulated cluster has backups from the past, so it must not look newly installed.
     ...validity(),
+    notBefore: new Date(systemClock.now() - 3 * 365 * dayMs),
     name: [{ CN: ['Proxmox Virtual Environment'] }, { OU: [id] }, { O: ['PVE Cluster Manager CA'] }],
     keys,
     signingAlgorithm,

@@ -18,6 +18,8 @@ export const disasterAdminRoutes: readonly AdminRoute[] = [
       }),
   ),
   post('/clusters/{name}/reinstall', emptyBody, (services, segments) =>
-    runCommand(services, segments, () => reinstall(services.world.cluster(segments.name ?? '').world)),
+    runCommand(services, segments, (_, nowMs) =>
+      reinstall(services.world.cluster(segments.name ?? '').world, nowMs),
+    ),
   ),
 ];

@@ -1,4 +1,6 @@
 import { X509Certificate } from 'node:crypto';
+import { dayMs } from '../../base/units.ts';
+import type { SimCluster } from '../world/model.ts';
 import { get, nodeFromPath, type Route, reply } from './route.ts';
 
 /** Routes that return the cluster's CA and a node's certificate (`/nodes/{node}/certificates`). */
@@ -7,12 +9,21 @@ export const certificateRoutes: readonly Route[] = [
   get('/nodes/{node}/certificates/info', null, (context) =>
     reply(
       [
-        certificateRow('pve-root-ca.pem', context.view.cluster.caCertificatePem),
+        authorityRow(context.view.cluster),
         certificateRow('pve-ssl.pem', nodeFromPath(context).certificate),
       ].filter((row) => row !== null),
     ),
   ),
 ];
+
+/** Proxmox backdates a new authority by a day. */
+function authorityRow({ caCertificatePem, reinstalledAtMs }: SimCluster): Record<string, unknown> | null {
+  const filename = 'pve-root-ca.pem';
+  const row = certificateRow(filename, caCertificatePem);
+  return reinstalledAtMs === undefined
+    ? row
+    : { filename, ...row, notbefore: Math.floor((reinstalledAtMs - dayMs) / 1000) };
+}
 
 function certificateRow(filename: string, pem: string): Record<string, unknown> | null {
   if (pem === '') return null;

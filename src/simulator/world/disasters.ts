@@ -21,12 +21,13 @@ export function attachBackups(target: SimCluster, source: SimCluster, name: stri
 }
 
 /** Leaves a single host without its guests, pools, jobs, tasks and local files. Its token and its storages are set up again. */
-export function reinstall(host: SimCluster): void {
+export function reinstall(host: SimCluster, nowMs?: number): void {
   if (!host.standalone) throw new WorldCommandError(`'${host.name}' is not a single host.`);
   for (const guest of [...host.guests.values()]) removeGuest(host, guest);
   for (const volume of [...host.volumes.all]) if (volume.node !== '') host.volumes.free(volume);
   host.pools.clear();
   host.tasks.clear();
+  host.reinstalledAtMs = nowMs;
   host.backupJobs = [];
   host.isFirewallEnabled = undefined;
   host.revision += 1;

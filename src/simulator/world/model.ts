@@ -384,6 +384,8 @@ export interface SimCluster {
   readonly utcOffsetMinutes: number;
   /** PEM of the authority that signs the certificates of its nodes; empty over plain HTTP. */
   caCertificatePem: string;
+  /** When a reinstallation created a new authority. The listeners keep their certificates. */
+  reinstalledAtMs?: number | undefined;
   /** Cluster resource scheduler: `basic`, `static` or `dynamic`. */
   readonly scheduler: 'basic' | 'static' | 'dynamic';
   /** What HA does with its resources when their node shuts down. */

@@ -20,6 +20,8 @@ export interface Release {
   readonly hasHostMemoryStats: boolean;
   /** Rows of type `network` in the cluster resources (9.1); older ones call them `sdn`. */
   readonly hasNetworkResources: boolean;
+  /** Whether the log of a clone names the new VMID (since March 2026). */
+  readonly namesCloneTarget: boolean;
   /**
    * The terminals that accept an API token: node shells since pve-manager 9.0.13, and guest consoles since 8.4.19 and
    * 9.1.9.
@@ -39,6 +41,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     hasFencingStatus: false,
     hasHostMemoryStats: false,
     hasNetworkResources: false,
+    namesCloneTarget: false,
     tokenTerminals: [],
     kernel: '6.8.12-4-pve',
     qemu: '9.0.2',
@@ -52,6 +55,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     hasFencingStatus: false,
     hasHostMemoryStats: false,
     hasNetworkResources: false,
+    namesCloneTarget: false,
     tokenTerminals: ['guest'],
     kernel: '6.8.12-15-pve',
     qemu: '9.2.0',
@@ -65,6 +69,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     hasFencingStatus: false,
     hasHostMemoryStats: true,
     hasNetworkResources: true,
+    namesCloneTarget: false,
     tokenTerminals: ['node'],
     kernel: '6.17.2-1-pve',
     qemu: '10.1.2',
@@ -78,6 +83,7 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     hasFencingStatus: true,
     hasHostMemoryStats: true,
     hasNetworkResources: true,
+    namesCloneTarget: true,
     tokenTerminals: ['node', 'guest'],
     kernel: '6.17.13-4-pve',
     qemu: '10.2.1',

@@ -110,11 +110,10 @@ function cloneGuest(context: WriteContext): string {
         {
           fraction: 0,
           run(task, nowMs) {
-            task.log.push(
-              isVm
-                ? `creating a clone of VM ${source.vmid} with ID ${newid}`
-                : `create clone of CT ${source.vmid} with ID ${newid}`,
-            );
+            if (view.cluster.release.namesCloneTarget)
+              task.log.push(
+                `creating a clone of ${isVm ? 'VM' : 'container'} ${source.vmid} with ID ${newid}`,
+              );
             try {
               for (const disk of disks)
                 entries.set(disk.key, copyDisk(context, plan, disk, volumes, task, nowMs));

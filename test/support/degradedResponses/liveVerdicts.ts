@@ -39,8 +39,8 @@ const backupVerdict = {
   async isFavorable(cluster: WatchedCluster) {
     const { live, subject } = await readVm(cluster);
     return (
-      (await readLastBackup(cluster.intentCluster.api, subject, live.snapshot.config, live.facts)).state ===
-      'found'
+      (await readLastBackup(new ClusterProbe(cluster.intentCluster.api), subject, live.snapshot.config))
+        .state === 'found'
     );
   },
 };

@@ -63,12 +63,11 @@ function throwActivityUnreadable(record: ApprovalRequestRecord, error: unknown):
  * node may have one.
  */
 async function findBackupElsewhere(
-  { api }: IntentCluster,
   record: ApprovalRequestRecord,
   probe: ClusterProbe,
 ): Promise<LatestBackup | null> {
   try {
-    const backup = await readLastBackup(api, record, record.snapshot.config, await probe.facts());
+    const backup = await readLastBackup(probe, record, record.snapshot.config);
     return backup.state === 'found' ? backup : null;
   } catch (error) {
     if (error instanceof HttpFailure) return null;
@@ -138,7 +137,7 @@ export class LiveGuests {
         liveState: 'unknown',
         message: guestUnreadable(cluster, record, error).detail,
         ...emptyDetails,
-        last_backup: await findBackupElsewhere(cluster, record, probe),
+        last_backup: await findBackupElsewhere(record, probe),
       };
     }
     if ('isDeleted' in live)
@@ -157,7 +156,7 @@ export class LiveGuests {
     const [volumes, sideEffects, backup] = await Promise.all([
       this.#displayedVolumes.read({ ...record, node: live.node }, cluster),
       this.sideEffects(actionOf(record), record, live, cluster),
-      readLastBackup(cluster.api, { ...record, node: live.node }, live.snapshot.config, live.facts),
+      readLastBackup(probe, { ...record, node: live.node }, live.snapshot.config),
     ]);
     const details = {
       changes,

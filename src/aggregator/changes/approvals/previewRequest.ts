@@ -2,6 +2,7 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import type { RequestPreview } from '../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { firstBlocker } from '../preflight/findings.ts';
+import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { toWireTarget } from './approvalRequestView.ts';
 import { checkNewRequest } from './createRequest.ts';
@@ -18,7 +19,7 @@ export async function previewRequest(
   const subject = { ...guest, node: live.node, target };
   const [sideEffects, lastBackup, blocker] = await Promise.all([
     options.guests.sideEffects(action, subject, live, cluster),
-    readLastBackup(cluster.api, subject, live.snapshot.config, live.facts),
+    readLastBackup(new ClusterProbe(cluster.api), subject, live.snapshot.config),
     live.lock === null
       ? action.blocker(subject, live, cluster)
       : {

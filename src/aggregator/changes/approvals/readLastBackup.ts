@@ -7,14 +7,15 @@ import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { readIncludedMounts } from '../../../pve/backupLog.ts';
 import type { RawRow } from '../../../pve/values.ts';
-import { inspectBackups, readBackupSubject } from '../../collect/backups/backupEvidence.ts';
+import { inspectBackups } from '../../collect/backups/backupEvidence.ts';
 import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import { readBackupListing } from '../../collect/backups/backupListing.ts';
 import type { BackupEvidence, JudgedBackup } from '../../collect/backups/judgeBackups.ts';
 import { judgeListings } from '../../collect/backups/judgeBackups.ts';
 import { readSeriesIndex } from '../backupOwners/readSeriesIndex.ts';
-import type { ClusterApi } from '../clusterAccess.ts';
-import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
+import { readGuestEvidence } from '../backupOwners/readSubject.ts';
+import type { StorageFacts } from '../probe/clusterFacts.ts';
+import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { usableLocations } from '../restore/backupList.ts';
 
 /** Finds the backup that an approver can rely on. */
@@ -23,11 +24,12 @@ const maxConcurrentReads = 16;
 
 /** Finds the latest usable backup of a guest with these settings, on any backup storage. */
 export async function readLastBackup(
-  api: ClusterApi,
+  probe: ClusterProbe,
   guest: GuestAddress,
   config: RawRow,
-  facts: ClusterFacts,
 ): Promise<LatestBackup> {
+  const { api } = probe;
+  const facts = await probe.facts();
   const locations: StorageFacts[] = [];
   // Proxmox silently omits the storages and backups that such a token may not see.
   let isComplete = api.onlyMyGuests !== true;
@@ -50,17 +52,10 @@ export async function readLastBackup(
     else if (listing.volumes.length > 0) listings.push(listing);
   });
   const tests = await api.storedEvidence?.testedBackups(guest.vmid);
-  const idChanges = await api.storedEvidence?.idChanges(guest.vmid);
   const evidence =
     listings.length === 0
       ? {}
-      : await inspectBackups(
-          get,
-          guest.kind,
-          await readBackupSubject(get, guest, config, idChanges),
-          listings,
-          { tests },
-        );
+      : await inspectBackups(get, await readGuestEvidence(probe, guest, config), listings, { tests });
   const newVolumes = (await api.storedEvidence?.newVolumes())?.get(guest.vmid);
   const series = (await readSeriesIndex(api)).ofTwins(guest.vmid);
   const backups = judgeListings(listings, { ...evidence, newVolumes, series });

@@ -2,29 +2,33 @@ import type { Message } from '../../../base/messageCatalog.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
 import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
 import { mayBeSameVolume } from '../../../domain/hardware/networkVolume.ts';
-import { type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
+import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import { findRestoredArchive } from '../../../pve/restoreLog.ts';
-import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
-import {
-  type GuestRegistry,
-  isSameInstance,
-  type RegisteredGuest,
-} from '../../collect/backups/guestRegistry.ts';
-import { type BackupSubject, isSameGuest } from '../../collect/backups/judgeBackups.ts';
+import { type GuestEvidence, readSavedContent } from '../../collect/backups/backupEvidence.ts';
+import type { GuestRegistry, RegisteredGuest } from '../../collect/backups/guestRegistry.ts';
+import { relateToGuest } from '../../collect/backups/judgeBackups.ts';
 import type { StraySeries } from '../../collect/backups/ownership.ts';
 import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
 import { findSeries } from '../../collect/backups/seriesIndex.ts';
-import { attempts } from '../../collect/tasks/lifecycleTasks.ts';
+import { isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
+import { isDeletedGuest, type Relation, relateGuests } from '../../collect/vmids/relateGuests.ts';
+import {
+  deletionAfter,
+  isUnbrokenSince,
+  lastGapBetween,
+  periodAt,
+  restoreOf,
+} from '../../collect/vmids/vmidTimeline.ts';
 import type { MonitoredCluster } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { readTaskHistory, type Task, type TaskHistory } from '../probe/taskHistory.ts';
+import { readTaskHistory, type TaskHistory } from '../probe/taskHistory.ts';
 import { backupOwnerMessages as messages } from './backupOwnerMessages.ts';
 import { type ClusterGuests, readClusterGuests } from './clusterGuests.ts';
 import { type DeletedGuest, findSuccessor } from './findSuccessor.ts';
 import { hasTwin } from './hasTwin.ts';
 import { readRegistry } from './readRegistry.ts';
 import { readSeriesIndex } from './readSeriesIndex.ts';
-import { readSubject, type VmidHolder } from './readSubject.ts';
+import { readHolder, type VmidHolder } from './readSubject.ts';
 
 /** A backup, with the guest type and the VMID in its name. */
 export interface Archive {
@@ -56,7 +60,7 @@ export class BackupOwners {
   readonly #probe: ClusterProbe;
   readonly #node: string;
   readonly #identities = new Map<string, Promise<GuestIdentity | null>>();
-  readonly #subjects = new Map<number, Promise<BackupSubject | null>>();
+  readonly #holders = new Map<number, Promise<GuestEvidence | null>>();
   #surveyed: Promise<SeriesIndex> | undefined;
   #registry: Promise<GuestRegistry> | undefined;
   #tasks: Promise<TaskHistory> | undefined;
@@ -83,28 +87,30 @@ export class BackupOwners {
     return reason === null ? { state: 'deleted' } : { state: 'unknown', reason };
   }
 
-  /** Returns whether a backup is of the guest that has its type and VMID. */
+  /** Returns whether a backup counts for the guest that has its type and VMID. One that is only unproven does not. */
   async compare(backup: Archive, holder: VmidHolder): Promise<'guest' | 'other' | 'unknown'> {
-    if (holder.restoredIdentity === undefined && (await this.#isOfCurrentGuest(backup))) return 'guest';
-    const reading = this.#subjects.get(holder.vmid) ?? readSubject(this.#probe, holder);
-    this.#subjects.set(holder.vmid, reading);
-    const [saved, subject] = await Promise.all([this.identityIn(backup), reading]);
-    if (saved === null || subject === null) return 'unknown';
-    const isRenumbered =
-      holder.restoredIdentity === undefined &&
-      !isSameIdentity(saved, subject.identity) &&
-      (await this.#isRenumbered(holder.vmid));
-    if (isSameGuest(saved, backup.ctime, { ...subject, isRenumbered })) {
-      if (holder.restoredIdentity === undefined && (await this.isOfTwin(backup))) return 'other';
-      // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
-      return saved.uuid === null && subject.origin === 'unreadable' ? 'unknown' : 'guest';
-    }
-    const [guest, rival] = await this.trace(backup);
-    const hasNewIds =
-      guest?.isOwn &&
-      !isSameIdentity(saved, guest.identity) &&
-      isSameInstance(guest, { ...holder, ...subject });
-    return hasNewIds && rival === undefined ? 'guest' : 'other';
+    const relation = await this.relate(backup, holder);
+    return relation === 'same' ? 'guest' : relation === 'unknown' ? 'unknown' : 'other';
+  }
+
+  /** Compares a backup with the guest that has its type and VMID. The backup is read only if the task logs leave a doubt. */
+  async relate(backup: Archive, holder: VmidHolder): Promise<Relation> {
+    const { vmid, volid, ctime } = backup;
+    const tasks = await this.readTasks();
+    const isPlanned = holder.restoredIdentity !== undefined;
+    const isOwn = isPlanned || tasks.unreadNodes.length > 0 ? null : await tasks.hasCreatedBackup(backup);
+    if (isOwn && isUnbrokenSince(tasks.timelines.of(vmid), ctime)) return 'same';
+    const reading = this.#holders.get(vmid) ?? readHolder(this.#probe, holder, tasks);
+    this.#holders.set(vmid, reading);
+    const [identity, evidence] = await Promise.all([this.identityIn(backup), reading]);
+    if (identity === null || evidence === null) return 'unknown';
+    const unlogged = isOwn === false && tasks.reachesBackTo(ctime) ? 'unlogged' : undefined;
+    const origin = isPlanned ? 'presumed' : isOwn ? 'own' : unlogged;
+    const relation = relateToGuest(
+      { identity, origin, atSeconds: ctime, archive: findRestoredArchive(volid)?.name },
+      evidence,
+    );
+    return relation === 'same' && !isPlanned && (await this.isOfTwin(backup)) ? 'other' : relation;
   }
 
   /**
@@ -114,23 +120,19 @@ export class BackupOwners {
   async isOfTwin(backup: Archive): Promise<boolean> {
     const { vmid, kind, ctime } = backup;
     const tasks = await this.readTasks();
-    const origin = tasks.originOf(vmid);
-    const isEarlier = origin !== null && ctime <= origin.atSeconds;
-    if (isEarlier && origin.isRestore) return false;
+    const period = tasks.currentPeriodOf(vmid);
+    const restore = restoreOf(period);
+    const isEarlier = ctime <= period.fromSeconds;
+    if (isEarlier && restore !== undefined) return false;
     // The result must outlast the task logs.
     if (findSeries((await this.surveyed()).under(vmid), backup)?.isOfTwin) return true;
     const file = findRestoredArchive(backup.volid);
     if (isEarlier || file === null || (await this.#probe.facts()).guests.get(vmid)?.kind !== kind)
       return false;
-    // A migration from another cluster arrives through a tunnel.
-    if (tasks.of(vmid).some(({ type, startSeconds }) => type.endsWith('tunnel') && ctime < startSeconds))
-      return false;
-    const restore = origin?.isRestore ? tasks.creationOf(vmid) : undefined;
     if (restore === undefined && !hasTwin(await this.#readClusters(), vmid)) return false;
-    const life = { fromSeconds: origin?.atSeconds ?? 0, untilSeconds: Number.POSITIVE_INFINITY };
-    if (await tasks.mayHaveWritten(file, life)) return false;
+    if (await tasks.mayHaveWritten(file, period)) return false;
     // A file from another time zone can seem newer than the restore that has read it.
-    return restore === undefined || (await tasks.sourceOf(restore))?.name !== file.name;
+    return restore?.source?.name !== file.name;
   }
 
   /**
@@ -145,7 +147,8 @@ export class BackupOwners {
     if (guests.length === 0 || guests.some(({ isOwn }) => !isOwn)) return false;
     this.#fleet ??= this.#readFleet(await this.readTasks());
     for (const { isOwn, isComplete, tasks } of (await this.#fleet) ?? []) {
-      if (isOwn || !isComplete || !(await tasks.deletionAfter(backup, backup.ctime))) continue;
+      if (isOwn || !isComplete || !deletionAfter(tasks.timelines.of(backup.vmid), backup.kind, backup.ctime))
+        continue;
       // A guest that was restored from it under another VMID may have no other backup.
       const restores = tasks
         .restoresOf(backup.kind)
@@ -162,10 +165,10 @@ export class BackupOwners {
     const identity = await this.identityIn(backup);
     if (identity === null) return false;
     return ((await this.#probe.api.copySources?.listRecovered()) ?? []).some(
-      ({ kind, vmid, originalIdentity, recovery }) =>
-        kind === backup.kind &&
-        backup.ctime * 1000 <= recovery.createdAtMs &&
-        isSameInstance({ vmid, identity: originalIdentity }, { vmid: backup.vmid, identity }),
+      (row) =>
+        row.kind === backup.kind &&
+        backup.ctime * 1000 <= row.recovery.createdAtMs &&
+        isOriginalIn(row, { vmid: backup.vmid, identity }),
     );
   }
 
@@ -241,28 +244,13 @@ export class BackupOwners {
     return this.#clusters;
   }
 
-  /** Whether the guest that has a VMID was restored from the backup of another VMID. */
-  async #isRenumbered(vmid: number): Promise<boolean> {
-    const tasks = await this.readTasks();
-    const task = tasks.creationOf(vmid);
-    const source = task !== undefined && attempts(task, 'restore') ? await tasks.sourceOf(task) : null;
-    return source !== null && source.vmid !== vmid;
-  }
-
   /** Whether a backup is from before its guest was restored here, and another cluster still has the original. */
   async #isOfLivingOriginal(backup: Archive): Promise<boolean> {
     const tasks = await this.readTasks();
-    const origin = tasks.originOf(backup.vmid);
-    if (!origin?.isRestore || origin.atSeconds < backup.ctime || (await tasks.hasCreatedBackup(backup)))
+    const restore = restoreOf(tasks.currentPeriodOf(backup.vmid));
+    if (restore === undefined || restore.atSeconds < backup.ctime || (await tasks.hasCreatedBackup(backup)))
       return false;
     return (await this.trace(backup)).some(({ isOwn, vmid }) => !isOwn && vmid === backup.vmid);
-  }
-
-  /** Whether the task logs prove that a backup was made of the guest that has its VMID now. */
-  async #isOfCurrentGuest(backup: Archive): Promise<boolean> {
-    const tasks = await this.readTasks();
-    const isUnchanged = tasks.unreadNodes.length === 0 && tasks.nextReplacement(backup) === undefined;
-    return isUnchanged && (await tasks.hasCreatedBackup(backup)) === true;
   }
 
   /**
@@ -272,19 +260,88 @@ export class BackupOwners {
    * @param siblings the backups with its type and VMID on its storage.
    */
   async findClaim(backup: Archive, siblings: readonly Archive[]): Promise<Message | null> {
-    const { vmid, kind, ctime, volid } = backup;
+    const deleted = await this.#proveDeletion(backup, siblings);
+    return 'code' in deleted ? deleted : this.#findHeir(backup, deleted);
+  }
+
+  /**
+   * Returns why a backup must be kept even if the user accepts that its owner is unknown: a read has failed, or a living
+   * or lost guest may be its guest.
+   */
+  async findKnownClaim(backup: Archive): Promise<Message | null> {
+    const [tasks, identity, { guests }] = await Promise.all([
+      this.readTasks(),
+      this.identityIn(backup),
+      this.#probe.facts(),
+    ]);
+    if (identity === null) return messages.backupUnreadable.message();
+    if (tasks.unreadNodes.length > 0 || (await tasks.hasCreatedBackup(backup)) === null)
+      return messages.ownerUnknown.message();
+    const holder = guests.get(backup.vmid);
+    const relation = holder?.kind === backup.kind ? await this.relate(backup, holder) : 'other';
+    if (relation === 'unknown') return messages.backupUnreadable.message();
+    if (holder !== undefined && relation !== 'other') return describeClaim({ ...holder, isOwn: true });
+    return this.#findHeir(backup, identity);
+  }
+
+  /** Returns the last known identity of a backup's guest if a task has deleted that guest, or else why that is not proven. */
+  async #proveDeletion(backup: Archive, siblings: readonly Archive[]): Promise<GuestIdentity | Message> {
+    const { vmid, kind, ctime } = backup;
     const tasks = await this.readTasks();
-    if (!(await tasks.hasCreatedBackup(backup))) return messages.foreignBackup.message();
-    const deletion = await tasks.deletionAfter(backup, ctime);
-    if (deletion === undefined) return messages.earlierGuest.message({ vmid });
-    const identity = await this.#identityBefore(tasks.nextReplacement(backup) ?? deletion, backup, siblings);
-    const deletedIdentity = await this.#identityBefore(deletion, backup, siblings);
-    if (identity === null || deletedIdentity === null) return messages.backupUnreadable.message();
-    const mayBeReplacedByClone =
-      tasks.hasCloneBetween(ctime, deletion.startSeconds) && !isSameIdentity(identity, deletedIdentity);
-    if (mayBeReplacedByClone) return messages.earlierGuest.message({ vmid });
+    const timeline = tasks.timelines.of(vmid);
+    const deletion = deletionAfter(timeline, kind, ctime);
+    const isOwn = await tasks.hasCreatedBackup(backup);
+    const isBeyondLogs = isOwn === false && tasks.unreadNodes.length === 0 && !tasks.reachesBackTo(ctime);
+    const doubt = isOwn ? messages.earlierGuest.message({ vmid }) : messages.foreignBackup.message();
+    if (deletion === undefined || !(isOwn || isBeyondLogs)) return doubt;
+    const isUnbroken = isOwn && lastGapBetween(timeline, ctime, deletion.atSeconds) === null;
+    // That one read serves all earlier backups, and has the IDs that a successor would have.
+    const described = isUnbroken
+      ? await this.#findLastOwn(backup, siblings, periodAt(timeline, ctime).untilSeconds)
+      : backup;
+    const last = await this.#findLastOwn(backup, siblings, deletion.atSeconds);
+    const identity = described && (await this.identityIn(described));
+    const lastIdentity = last && (await this.identityIn(last));
+    if (identity === null || last === null || lastIdentity === null)
+      return messages.backupUnreadable.message();
+    const sightings = isOwn || last !== backup ? [{ atSeconds: last.ctime, identity: lastIdentity }] : [];
+    if (
+      !isDeletedGuest(
+        { timeline, identity, atSeconds: ctime, origin: isOwn ? 'own' : undefined },
+        deletion,
+        sightings,
+      )
+    )
+      return doubt;
+    return isOwn || !(await this.#mayBeOfTwin(backup, identity, siblings, deletion.atSeconds))
+      ? identity
+      : doubt;
+  }
+
+  /** Whether another host has backed up a guest with the same VMID and IDs. Without the logs, the two cannot be told apart. */
+  async #mayBeOfTwin(
+    backup: Archive,
+    identity: GuestIdentity,
+    siblings: readonly Archive[],
+    deletedSeconds: number,
+  ): Promise<boolean> {
+    if ((await this.surveyed()).ofTwins(backup.vmid).length > 0) return true;
+    const tasks = await this.readTasks();
+    const guest = { timeline: tasks.timelines.of(backup.vmid), identity, atSeconds: backup.ctime };
+    for (const later of siblings.filter(({ ctime }) => ctime > deletedSeconds)) {
+      if (await tasks.hasCreatedBackup(later)) continue;
+      const past = { timeline: null, atSeconds: later.ctime, identity: await this.identityIn(later) };
+      if (relateGuests(past, guest) !== 'other') return true;
+    }
+    return false;
+  }
+
+  /** Returns why the guest in a backup may live on as another one, or may be lost. */
+  async #findHeir(backup: Archive, identity: GuestIdentity): Promise<Message | null> {
+    const { vmid, kind, ctime, volid } = backup;
     const [guest] = await this.trace({ ...backup, knownIdentity: identity });
     if (guest !== undefined) return describeClaim(guest);
+    const tasks = await this.readTasks();
     return this.#findSuccessor(
       { vmid, kind, identity, backedUpAtSeconds: ctime, tasks },
       storageOfVolume(volid),
@@ -305,15 +362,19 @@ export class BackupOwners {
     return null;
   }
 
-  /** Reads the last backup before a task. That one read serves all earlier ones, and has the IDs that a successor would have. */
-  async #identityBefore({ startSeconds }: Task, backup: Archive, siblings: readonly Archive[]) {
+  /** Returns this cluster's last backup from one backup on until a time; `null` if a log that decides is unreadable. */
+  async #findLastOwn(
+    backup: Archive,
+    siblings: readonly Archive[],
+    untilSeconds: number,
+  ): Promise<Archive | null> {
     const tasks = await this.readTasks();
-    const later = siblings.filter(({ ctime }) => backup.ctime < ctime && ctime < startSeconds);
+    const later = siblings.filter(({ ctime }) => backup.ctime < ctime && ctime < untilSeconds);
     for (const newest of later.sort((a, b) => b.ctime - a.ctime)) {
       const isFromThisCluster = await tasks.hasCreatedBackup(newest);
-      if (isFromThisCluster !== false) return isFromThisCluster && this.identityIn(newest);
+      if (isFromThisCluster !== false) return isFromThisCluster && newest;
     }
-    return this.identityIn(backup);
+    return backup;
   }
 
   /** Returns the task logs that its answers rest on. */

@@ -1,7 +1,7 @@
 import { orNull } from '../../../http/orNull.ts';
 import { type GuestIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
-import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
+import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import type { MonitoredCluster } from '../clusterAccess.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
@@ -53,7 +53,7 @@ export async function readClusterGuests(
   return {
     isOwn,
     saved,
-    tasks: tasks ?? new TaskHistory(api, [], []),
+    tasks: tasks ?? new TaskHistory(api, { tasks: [], unreadNodes: [] }),
     listed,
     missing: [...vanished, ...unlisted].map((row) => ({ ...row, savedIdentity: savedIdentityOf(row) })),
     isComplete,

@@ -1,6 +1,7 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { compareIdentities, type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import type { RestoredArchive } from '../../../pve/restoreLog.ts';
+import { deletionAfter, lastGapBetween, lifeAt } from '../../collect/vmids/vmidTimeline.ts';
 import type { Task, TaskHistory } from '../probe/taskHistory.ts';
 import type { ClusterGuests, KnownGuest } from './clusterGuests.ts';
 
@@ -30,7 +31,7 @@ export async function findSuccessor(
 ): Promise<Successor | 'unknown' | null> {
   return (
     (await findRestored(deleted, cluster, fleet)) ??
-    (await findMissing(deleted, cluster)) ??
+    findMissing(deleted, cluster) ??
     findListed(deleted, cluster)
   );
 }
@@ -42,11 +43,18 @@ async function findRestored(
   fleet: readonly ClusterGuests[],
 ): Promise<Successor | null> {
   const { kind } = deleted;
+  const describe = (vmid: number): Successor =>
+    listed.find((guest) => guest.vmid === vmid) ?? { vmid, kind, name: null };
+  const [descendant] =
+    tasks === deleted.tasks
+      ? tasks.timelines.findDescendants(deleted.vmid, kind, deleted.backedUpAtSeconds)
+      : [];
+  if (descendant !== undefined) return describe(descendant);
   for (const restore of tasks.restoresOf(kind)) {
     const vmid = Number(restore.id);
-    const deletion = await tasks.deletionAfter({ vmid, kind }, restore.startSeconds, deleted.vmid);
+    const deletion = deletionAfter(tasks.timelines.of(vmid), kind, restore.startSeconds + 0.5, deleted.vmid);
     if (deletion === undefined && (await descendsFrom(deleted, restore, tasks, fleet, new Set())))
-      return listed.find((guest) => guest.vmid === vmid) ?? { vmid, kind, name: null };
+      return describe(vmid);
   }
   return null;
 }
@@ -59,7 +67,7 @@ async function descendsFrom(
   fleet: readonly ClusterGuests[],
   visited: Set<Task>,
 ): Promise<boolean> {
-  const life = deleted.tasks.lifeAt(deleted.vmid, deleted.backedUpAtSeconds);
+  const life = lifeAt(deleted.tasks.timelines.of(deleted.vmid), deleted.backedUpAtSeconds);
   if (visited.has(restore) || restore.startSeconds < life.fromSeconds) return false;
   visited.add(restore);
   const source = await tasks.sourceOf(restore);
@@ -79,26 +87,33 @@ async function restoresBehind(
 ): Promise<Task[]> {
   const found: Task[] = [];
   for (const task of tasks.restoresOf(kind).filter(({ id }) => id === String(source.vmid))) {
-    const life = { ...tasks.lifeAt(source.vmid, task.startSeconds), fromSeconds: task.startSeconds };
+    const life = {
+      ...lifeAt(tasks.timelines.of(source.vmid), task.startSeconds + 0.5),
+      fromSeconds: task.startSeconds,
+    };
     if (await tasks.mayHaveWritten(source, life)) found.push(task);
   }
   return found;
 }
 
-async function findMissing(
-  deleted: DeletedGuest,
-  { missing, tasks }: ClusterGuests,
-): Promise<Successor | null> {
+function findMissing(deleted: DeletedGuest, { missing, tasks }: ClusterGuests): Successor | null {
   const { kind, identity } = deleted;
   for (const guest of missing) {
     const { vmid, name, savedIdentity } = guest;
     const seenAtSeconds = guest.lastSeenMs / 1000;
     const isAlike = savedIdentity === null ? name === identity.name : resembles(identity, savedIdentity);
     if (guest.kind !== kind || !isAlike || seenAtSeconds < deleted.backedUpAtSeconds) continue;
+    const timeline = tasks.timelines.of(vmid);
     const deletion =
-      (await tasks.deletionAfter({ vmid, kind }, seenAtSeconds)) ??
-      (await tasks.deletionAfter({ vmid, kind }, seenAtSeconds - listLagSeconds));
-    if (deletion === undefined || tasks.hasCloneBetween(seenAtSeconds, deletion.startSeconds)) return guest;
+      deletionAfter(timeline, kind, seenAtSeconds) ??
+      deletionAfter(timeline, kind, seenAtSeconds - listLagSeconds + 1);
+    if (deletion === undefined) return guest;
+    // A gap can hide that another guest had the VMID at the deletion.
+    if (
+      lastGapBetween(timeline, Math.max(seenAtSeconds, deletion.seenSeconds ?? 0), deletion.atSeconds) !==
+      null
+    )
+      return guest;
   }
   return null;
 }
@@ -115,11 +130,13 @@ async function findListed(
   const matches = new Set<Successor>();
   let hasUnreadGuest = false;
   await forEachBounded(candidates, maxConcurrentReads, async (guest) => {
-    if (tasks.wasCreatedEmpty(guest.vmid)) return;
+    const { start, line } = tasks.currentPeriodOf(guest.vmid);
+    if (start?.type === 'created' && line.start === 'created') return;
     const current = (await guest.readIdentity()) ?? guest.savedIdentity;
     if (current === null) hasUnreadGuest = true;
     else {
-      const mayBeUnloggedRestore = !showsAllRestores && compareIdentities(identity, current) !== 'different';
+      const mayBeUnloggedRestore =
+        !showsAllRestores && start?.type !== 'cloned' && compareIdentities(identity, current) !== 'different';
       if (isSameIdentity(identity, current) || mayBeUnloggedRestore) matches.add(guest);
     }
   });

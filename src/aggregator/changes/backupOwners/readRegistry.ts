@@ -2,16 +2,19 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import { parseBackupName } from '../../collect/backups/backupListing.ts';
-import {
-  GuestRegistry,
-  isSameInstance,
-  type RegisteredGuest,
-  type Sighting,
-} from '../../collect/backups/guestRegistry.ts';
+import { GuestRegistry, type RegisteredGuest, type Sighting } from '../../collect/backups/guestRegistry.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
 import { noOwnership } from '../../collect/backups/ownership.ts';
-import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
+import { isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
+import {
+  periodAt,
+  restoreOf,
+  toNodeSeconds,
+  type VmidTimeline,
+  VmidTimelines,
+} from '../../collect/vmids/vmidTimeline.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { MonitoredCluster } from '../clusterAccess.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -32,33 +35,34 @@ export async function readRegistry(
 ): Promise<GuestRegistry> {
   const guests: RegisteredGuest[] = [];
   const sightings: Sighting[] = [];
-  const restores = ((await probe.api.copySources?.listRecovered()) ?? []).map(toRestoreRecord);
+  const restores = ((await probe.api.copySources?.listRecovered()) ?? []).map(describeRecovery);
   for (const cluster of clusters) {
     const { api, isOwn, isUnreachable, saved, vanished } = cluster;
     const known = (await api.storedEvidence?.ownership?.()) ?? noOwnership;
     restores.push(...known.restores);
     for (const series of known.series) sightings.push({ ...series, atSeconds: series.fromSeconds });
     const originals = (await api.storedEvidence?.originals?.()) ?? [];
+    const timelines = isOwn ? tasks.timelines : new VmidTimelines(await api.storedEvidence?.ledger?.load());
     const listed = isOwn
       ? await readListed(probe, tasks, cluster)
       : [...(saved?.guests.values() ?? [])].map((row) =>
-          register(row, isUnreachable ? saved?.readAtMs : undefined),
+          register(row, timelines.of(row.vmid), isUnreachable ? saved?.readAtMs : undefined),
         );
     const lost = vanished
       .filter(({ loss }) => loss !== 'closed')
-      .map((row) => ({ ...register(row, row.lastSeenMs), isDismissed: row.loss === 'dismissed' }));
+      .map((row) => ({
+        ...register(row, timelines.of(row.vmid), row.lastSeenMs),
+        isDismissed: row.loss === 'dismissed',
+      }));
     for (const guest of [...listed, ...lost]) {
-      const isReplaced = originals.some(({ vmid, originalIdentity: identity }) =>
-        isSameInstance({ vmid, identity }, guest),
-      );
-      guests.push({ ...guest, isOwn, isReplaced });
+      guests.push({ ...guest, isOwn, isReplaced: originals.some((row) => isOriginalIn(row, guest)) });
     }
   }
   return new GuestRegistry(guests, restores, sightings, (seconds) => tasks.reachesBackTo(seconds));
 }
 
 /** Describes the recovery of a guest like any other restore. */
-function toRestoreRecord({
+function describeRecovery({
   kind,
   vmid,
   newVmid,
@@ -79,6 +83,7 @@ type Entry = Omit<RegisteredGuest, 'isOwn' | 'isReplaced'>;
 
 function register(
   row: Pick<SavedGuest, 'vmid' | 'kind' | 'name' | 'profile' | 'copies'>,
+  timeline: VmidTimeline,
   lostAtMs?: number,
   identity: GuestIdentity = { ...lastIdentityOf(row), name: row.name },
 ): Entry {
@@ -88,12 +93,12 @@ function register(
     name: row.name,
     identity,
     state: lostAtMs === undefined ? 'living' : 'lost',
-    lastSeenSeconds: (lostAtMs ?? Number.POSITIVE_INFINITY) / 1000,
+    lastSeenSeconds: toNodeSeconds(timeline, lostAtMs ?? Number.POSITIVE_INFINITY),
     isDismissed: false,
     hasOwnBackup: (row.copies ?? []).some(
       ({ backup, usableMs }) => usableMs !== null && parseBackupName(`:${backup}`)?.vmid === row.vmid,
     ),
-    origin: null,
+    timeline,
   };
 }
 
@@ -107,22 +112,17 @@ async function readListed(
   const entries: Entry[] = [];
   await forEachBounded(listed, maxConcurrentReads, async (guest) => {
     const row = saved?.guests.get(guest.vmid);
-    const origin = tasks.originOf(guest.vmid);
-    const isNew = origin !== null && origin.atSeconds > (saved?.readAtMs ?? 0) / 1000 - profileLagSeconds;
+    const timeline = tasks.timelines.of(guest.vmid);
+    const period = periodAt(timeline);
+    const isNew = period.fromSeconds > (saved?.readAtMs ?? 0) / 1000 - profileLagSeconds;
     const isDue =
       row?.profile == null
-        ? origin?.isRestore === true || unsaved.length <= maxUnsavedReads
+        ? restoreOf(period) !== undefined || unsaved.length <= maxUnsavedReads
         : isNew || row.name !== guest.name;
     const current = isDue ? await readCurrentIdentity(probe, guest) : null;
     if (current === null && (row?.profile == null || row.kind !== guest.kind)) return;
-    entries.push({
-      ...register(
-        { ...row, ...guest, name: guest.name ?? row?.name ?? null },
-        undefined,
-        current ?? undefined,
-      ),
-      origin,
-    });
+    const name = guest.name ?? row?.name ?? null;
+    entries.push(register({ ...row, ...guest, name }, timeline, undefined, current ?? undefined));
   });
   return entries;
 }

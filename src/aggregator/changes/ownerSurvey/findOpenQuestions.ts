@@ -1,13 +1,12 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
-import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
 import { type BackupListing, backupKindOf } from '../../collect/backups/backupListing.ts';
 import type { BackupReader } from '../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../collect/backups/backupRecords.ts';
-import { isUnfinished } from '../../collect/backups/judgeBackups.ts';
-import { creationsSince } from '../../collect/backups/vanishedGuests.ts';
-import { attempts, hasCompleted } from '../../collect/tasks/lifecycleTasks.ts';
+import { isUnfinished, relateToGuest } from '../../collect/backups/judgeBackups.ts';
+import { hasCompleted } from '../../collect/tasks/lifecycleTasks.ts';
+import { type Period, periodAt, restoreOf } from '../../collect/vmids/vmidTimeline.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 
 /** Selects what a survey must look at, from data that has already been read. A site whose VMIDs never changed has nothing. */
@@ -80,17 +79,18 @@ export function findOpenQuestions(
     }),
   );
   const suspects = new Set([...strays, ...(stored.ownership?.exposed ?? [])].map(({ vmid }) => vmid));
-  const creationOf = (vmid: number): ClusterTask | undefined => creationsSince(reader, vmid, 0)[0];
+  const periodOf = (vmid: number): Period => periodAt(reader.vmids.timelineOf(vmid));
   const reused = guests.flatMap(({ guest: { vmid }, record }) => {
     const mayHideBackups =
       record.storages.some((storage) => storage.content === 'notVisible') &&
-      (departures.has(vmid) || attempts(creationOf(vmid), 'create'));
+      (departures.has(vmid) || periodOf(vmid).line.start !== null);
     if (!suspects.has(vmid) && !mayHideBackups) return [];
     const jobs = record.jobs.flatMap(({ id, state }) => (state === 'disabled' ? [] : id));
     return jobs.length === 0 ? [] : { vmid, jobs, untilSeconds: limits.get(vmid) || lastArrivalSeconds };
   });
   const restores = guests.flatMap(({ guest }) => {
-    const task = creationOf(guest.vmid);
+    const restore = restoreOf(periodOf(guest.vmid));
+    const task = restore && reader.tasks.index.of(guest.vmid).find(({ upid }) => upid === restore.upid);
     return task !== undefined && hasCompleted(task, 'restore') && !isTestCopy(guest) ? task : [];
   });
   const versions = new Map(guests.map(({ guest, version }) => [guest.vmid, version]));
@@ -120,20 +120,26 @@ export function findUnexplainedBackups(
 /** Returns the latest time at which another guest may have had a guest's VMID; 0 if nothing suggests one. */
 function findHandover(reader: BackupReader, guest: Guest): number {
   const { vmid } = guest;
-  const { subject, saved = [], series = [] } = reader.inspector.evidenceOf(guest);
-  const foreign = [...saved].flatMap(([volid, content]) =>
-    subject && typeof content === 'object' && !isSameIdentity(content.identity, subject.identity)
-      ? volid
-      : [],
-  );
+  const evidence = reader.inspector.evidenceOf(guest);
+  const { saved, series = [] } = evidence;
   const listings = reader.content.listingsOf(vmid);
-  const volumes = foreign.length === 0 ? [] : listings.flatMap((listing) => listing.volumes);
+  const foreignSeconds = listings.flatMap(({ volumes }) =>
+    volumes.flatMap(({ volid, ctime }) => {
+      const content = saved?.get(volid);
+      if (typeof content !== 'object') return [];
+      const relation = relateToGuest(
+        { identity: content.identity, atSeconds: ctime, origin: 'presumed' },
+        evidence,
+      );
+      return relation === 'other' || relation === 'unproven' ? (ctime ?? 0) : [];
+    }),
+  );
   return Math.max(
-    (creationsSince(reader, vmid, 0)[0]?.startMs ?? 0) / 1000,
+    periodAt(reader.vmids.timelineOf(vmid)).fromSeconds,
     (reader.profiles.get(vmid)?.createdAtMs ?? 0) / 1000,
     ...listings.map(findCloseSuccession),
     ...series.map(({ untilSeconds }) => untilSeconds),
-    ...volumes.map(({ volid, ctime }) => (foreign.includes(volid) ? (ctime ?? 0) : 0)),
+    ...foreignSeconds,
   );
 }
 

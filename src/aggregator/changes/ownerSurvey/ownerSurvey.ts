@@ -9,12 +9,11 @@ import { orNull } from '../../../http/orNull.ts';
 import type { BackupReader } from '../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../collect/backups/backupRecords.ts';
 import type { OwnerSurveyor } from '../../collect/backups/backupTracker.ts';
-import { isSameInstance } from '../../collect/backups/guestRegistry.ts';
 import { jobDefinition } from '../../collect/backups/jobDefinition.ts';
 import type { Ownership, RestoreRecord, StraySeries } from '../../collect/backups/ownership.ts';
-import { creationsSince, isBeingCreated } from '../../collect/backups/vanishedGuests.ts';
 import { clusterProblem } from '../../collect/details/knownBackups.ts';
-import { attempts } from '../../collect/tasks/lifecycleTasks.ts';
+import { isBeingCreated } from '../../collect/tasks/lifecycleTasks.ts';
+import { periodAt, restoreOf } from '../../collect/vmids/vmidTimeline.ts';
 import { isStoreFailure } from '../../store/storeFailure.ts';
 import { BackupOwners } from '../backupOwners/backupOwners.ts';
 import { hasTwin } from '../backupOwners/hasTwin.ts';
@@ -97,10 +96,10 @@ export class OwnerSurvey implements OwnerSurveyor {
       ].sort(([, a], [, b]) => a - b),
     );
     const arrivals = backups.guests
-      .map(
-        ({ guest }) =>
-          `${guest.vmid} ${isBeingCreated(guest)} ${creationsSince(reader, guest.vmid, 0)[0]?.endMs}`,
-      )
+      .map(({ guest }) => {
+        const { fromSeconds, line, formerIdentities } = periodAt(reader.vmids.timelineOf(guest.vmid));
+        return `${guest.vmid} ${isBeingCreated(guest)} ${fromSeconds} ${line.key} ${formerIdentities.length}`;
+      })
       .join();
     if (arrivals !== this.#arrivals?.signature)
       this.#arrivals = { signature: arrivals, atSeconds: (this.#clock.now() + minuteMs) / 1000 };
@@ -137,9 +136,7 @@ export class OwnerSurvey implements OwnerSurveyor {
     await reader.stored.setOwnership({ ...known, restores });
     const owners = new BackupOwners(probe, reader.onlineNodes[0] ?? '');
     const series = await this.#readSeries(owners, questions, known, reader);
-    const deleted =
-      questions.strays.length === 0 ? known.deleted : await addDeletions(owners, series, known.deleted);
-    const current = { ...known, restores, series, deleted };
+    const current = { ...known, restores, series };
     const exposed: ExposedBackups[] = [];
     for (const reused of questions.reused)
       exposed.push(
@@ -227,7 +224,7 @@ async function findTwinBackups(
   const unexplained = findUnexplainedBackups(backups, settled);
   const clusters = (unexplained.length === 0 ? null : await api.readMonitoredClusters?.()) ?? [];
   const wasRestored = (vmid: number) =>
-    attempts(creationsSince(backups.inputs.reader, vmid, 0)[0], 'restore');
+    restoreOf(periodAt(backups.inputs.reader.vmids.timelineOf(vmid))) !== undefined;
   return new Map(unexplained.filter(([vmid]) => wasRestored(vmid) || hasTwin(clusters, vmid)));
 }
 
@@ -240,22 +237,4 @@ function describeGroup(group: StrayBackups): unknown {
     keyOf(group),
     group.listings.map(({ volumes }) => volumes.filter((volume) => !volume.protected).length),
   ];
-}
-
-/** Records the deletions that the task logs show now, because a reinstallation erases them. */
-async function addDeletions(
-  owners: BackupOwners,
-  series: readonly StraySeries[],
-  known: Ownership['deleted'],
-): Promise<Ownership['deleted']> {
-  const tasks = await owners.readTasks();
-  const deleted = [...known];
-  for (const { vmid, kind, identity, untilSeconds } of series) {
-    if (deleted.some((row) => row.atSeconds > untilSeconds && isSameInstance(row, { vmid, identity })))
-      continue;
-    const task = await tasks.deletionAfter({ vmid, kind }, untilSeconds);
-    if (task !== undefined && !tasks.hasCloneBetween(untilSeconds, task.startSeconds))
-      deleted.push({ vmid, identity, atSeconds: task.startSeconds });
-  }
-  return deleted.slice(-maxRecords);
 }

@@ -2,7 +2,7 @@ import { findRestoredVolume } from '../../../pve/restoreLog.ts';
 import { readLogLines } from '../../../pve/taskLog.ts';
 import { readSavedContent } from '../../collect/backups/backupEvidence.ts';
 import { parseBackupName } from '../../collect/backups/backupListing.ts';
-import { isSameInstance } from '../../collect/backups/guestRegistry.ts';
+import { toRestoreRecord } from '../../collect/backups/guestRegistry.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { readCurrentIdentity } from '../backupOwners/clusterGuests.ts';
@@ -27,5 +27,5 @@ export async function readRestoreRecord(
   if (typeof saved !== 'object' || identity === null) return null;
   const from = { vmid: source.vmid, identity: saved.identity };
   const to = { vmid: guest.vmid, identity };
-  return isSameInstance(from, to) ? null : { kind: guest.kind, from, to, atSeconds: task.startMs / 1000 };
+  return toRestoreRecord({ kind: guest.kind, from, to, atSeconds: task.startMs / 1000 });
 }

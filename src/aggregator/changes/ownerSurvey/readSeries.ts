@@ -1,6 +1,5 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
-import { type GuestRegistry, isSameInstance, type PastGuest } from '../../collect/backups/guestRegistry.ts';
 import type { StraySeries } from '../../collect/backups/ownership.ts';
 import { findSeries } from '../../collect/backups/seriesIndex.ts';
 import type { BackupOwners } from '../backupOwners/backupOwners.ts';
@@ -43,7 +42,7 @@ export async function readSeries(
         continue;
       }
       const { identity } = guest;
-      const owner = findListedOwner(registry, { vmid, kind, identity, atSeconds });
+      const owner = registry.findMoved({ vmid, kind, identity, atSeconds });
       const listed = { volid: backup.volume, kind, vmid, ctime: atSeconds, knownIdentity: identity };
       const isOfTwin = owner === null && (await owners.isOfTwin(listed));
       const isTwinDeleted = isOfTwin && (await owners.isOfDeletedTwin(listed));
@@ -69,10 +68,4 @@ export async function readSeries(
         later.untilSeconds > untilSeconds + maxOverlapSeconds,
     );
   return found.map((series) => (wasCloned(series) ? { ...series, owner: null } : series));
-}
-
-function findListedOwner(registry: GuestRegistry, past: PastGuest): StraySeries['owner'] {
-  const [guest, rival] = registry.trace(past);
-  const hasMoved = guest?.isOwn && guest.state === 'living' && !isSameInstance(guest, past);
-  return hasMoved && rival === undefined ? { vmid: guest.vmid, identity: guest.identity } : null;
 }

@@ -3,11 +3,16 @@ import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { findRestoredArchive, type RestoredArchive } from '../../../pve/restoreLog.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
-import { readLogLines } from '../../../pve/taskLog.ts';
 import type { PveTask } from '../../../pve/tasks.ts';
 import { parseUpid, type Upid } from '../../../pve/upid.ts';
-import { attempts, hasCompleted, lifecycleTaskType } from '../../collect/tasks/lifecycleTasks.ts';
+import { attempts, hasCompleted, lifecycleOf } from '../../collect/tasks/lifecycleTasks.ts';
+import { logLimits, TaskLogs } from '../../collect/tasks/taskLogs.ts';
 import { hasTaskSucceeded, isConsoleTask } from '../../collect/tasks/taskTypes.ts';
+import { observeVmids } from '../../collect/vmids/observeVmids.ts';
+import { readLogReach } from '../../collect/vmids/readLogReach.ts';
+import { readTaskFacts } from '../../collect/vmids/readTaskFacts.ts';
+import { emptyLedger } from '../../collect/vmids/vmidLedger.ts';
+import { type Period, periodAt, VmidTimelines } from '../../collect/vmids/vmidTimeline.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import type { ClusterProbe } from './clusterProbe.ts';
 
@@ -15,63 +20,119 @@ export type Task = Upid & Pick<PveTask, 'upid' | 'status' | 'endtime'>;
 
 /** More than a node keeps. */
 const maxTasks = 5_000;
-const maxLogLines = 50_000;
-/** A restore names its archive before it reports progress. */
-const maxRestoreLines = 200;
+/** How many logs of clones and restores are read for one decision, beyond those that the ledger has. */
+const maxNewLogs = 200;
 const maxUtcOffsetSeconds = 14 * 3_600;
-
-interface GuestKey {
-  readonly vmid: number;
-  readonly kind: 'qemu' | 'lxc';
-}
-
-/** The time in which one guest had a VMID. It begins at 0 if the logs do not show its beginning. */
-interface Life {
-  readonly fromSeconds: number;
-  readonly untilSeconds: number;
-}
 
 /** The tasks that can use volumes of a VMID other than their own, or files. */
 const wideTaskPattern = /create|restore|clone|move|import|copy|download|pull|tunnel/;
 
-/** Reads the tasks of all online nodes. */
-export async function readTaskHistory(probe: ClusterProbe): Promise<TaskHistory> {
+/** What has been read about a cluster just now. */
+export interface LiveTasks {
+  readonly tasks: readonly Task[];
+  /** The nodes whose tasks are missing for any reason. */
+  readonly unreadNodes: readonly string[];
+  /** Those of them whose request failed. */
+  readonly failedNodes?: readonly string[];
+  readonly listedVmids?: Iterable<number> | undefined;
+}
+
+const histories = new WeakMap<ClusterProbe, Promise<TaskHistory>>();
+
+/** Reads the tasks of all online nodes, once for each probe. Rejects with `HttpFailure`, or if the store fails. */
+export function readTaskHistory(probe: ClusterProbe): Promise<TaskHistory> {
+  const history =
+    histories.get(probe.origin) ?? readTasks(probe).then((live) => TaskHistory.create(probe.api, live));
+  histories.set(probe.origin, history);
+  return history;
+}
+
+async function readTasks(probe: ClusterProbe): Promise<LiveTasks> {
   const { api } = probe;
-  const { nodes } = await probe.facts();
+  const { nodes, guests } = await probe.facts();
   const lists = await Promise.all(
     nodes.map(async ({ name: node, online }) =>
       // Without the privilege, Proxmox silently lists only the token's own tasks.
       online === true && (await probe.holdsPrivilege(`/nodes/${node}`, 'Sys.Audit'))
         ? orNull(pveApi.nodeTasks.readAll(api, { node, source: 'all', limit: maxTasks }))
-        : null,
+        : undefined,
     ),
   );
-  const tasks = lists.flatMap((list) => list ?? []).map((task) => ({ ...task, ...parseUpid(task.upid) }));
-  return new TaskHistory(
-    api,
-    tasks,
-    nodes.flatMap(({ name }, index) => (lists[index]?.every(isComplete) ? [] : name)),
-  );
+  return {
+    tasks: lists.flatMap((list) => list ?? []).map((task) => ({ ...task, ...parseUpid(task.upid) })),
+    unreadNodes: nodes.flatMap(({ name }, index) => (lists[index]?.every(isComplete) ? [] : name)),
+    failedNodes: nodes.flatMap(({ name }, index) => (lists[index] === null ? name : [])),
+    listedVmids: guests.keys(),
+  };
 }
 
-/** What the nodes' task logs prove about guests and backups. A reinstalled node has no record of its lost guests. */
+/** What the nodes' task logs prove about guests and backups, with the stored timelines brought up to date by them. */
 export class TaskHistory {
   readonly unreadNodes: readonly string[];
-  readonly #api: ClusterApi;
   /** Newest first. */
   readonly #tasks: readonly Task[];
-  /** The creations, restores, clones and deletions that have succeeded or are running, oldest first. */
-  readonly #replacements: readonly Task[];
-  readonly #logs = new Map<string, Promise<string | null>>();
+  readonly #logs: TaskLogs;
+  /** The start of the oldest task of each node that has one. */
+  readonly #startsSeconds: ReadonlyMap<string, number>;
+  #failedNodes: readonly string[];
+  #timelines = new VmidTimelines();
 
-  constructor(api: ClusterApi, tasks: readonly Task[], unreadNodes: readonly string[]) {
-    this.#api = api;
+  /** Without {@link create}, it has no timelines. */
+  constructor(api: ClusterApi, { tasks, unreadNodes, failedNodes = [] }: LiveTasks) {
+    this.#logs = new TaskLogs(api);
     this.#tasks = tasks.toSorted((a, b) => b.startSeconds - a.startSeconds);
-    this.#replacements = this.#tasks
-      .filter((task) => attempts(task, 'create', 'restore', 'clone', 'destroy'))
-      .filter((task) => hasTaskSucceeded(task) || (task.endtime === null && !attempts(task, 'destroy')))
-      .reverse();
+    this.#startsSeconds = new Map(this.#tasks.map(({ node, startSeconds }) => [node, startSeconds]));
     this.unreadNodes = unreadNodes;
+    this.#failedNodes = failedNodes;
+  }
+
+  /** Adds the tasks to the stored ledger, without saving the result. Rejects if the store fails. */
+  static async create(api: ClusterApi, live: LiveTasks): Promise<TaskHistory> {
+    const history = new TaskHistory(api, live);
+    const ledger = (await api.storedEvidence?.ledger?.load()) ?? emptyLedger;
+    const rows = history.#tasks.map(({ upid, type, status, id, startSeconds, endtime }) => ({
+      upid,
+      type,
+      status: endtime === null ? null : (status ?? ''),
+      vmid: /^\d+$/.test(id) ? Number(id) : null,
+      startMs: startSeconds * 1000,
+      endMs: endtime === null ? null : endtime * 1000,
+    }));
+    const tasks = await readTaskFacts(ledger, {
+      api,
+      logs: history.#logs,
+      tasks: rows,
+      backupTasks: () => rows.filter(({ type }) => type === 'vzdump'),
+      reachesBackTo: (seconds) => history.reachesBackTo(seconds),
+      maxLogs: maxNewLogs,
+    });
+    const atSeconds = Number.MAX_SAFE_INTEGER;
+    const [node] = history.#startsSeconds.keys();
+    const logs = { atSeconds, startsSeconds: [...history.#startsSeconds.values()] };
+    const reach =
+      node === undefined || live.unreadNodes.length > 0
+        ? undefined
+        : await orNull(readLogReach(api, node, ledger, tasks, logs));
+    // A reinstallation could not be ruled out.
+    if (reach === null) history.#failedNodes = [...history.#startsSeconds.keys()];
+    const guests = new Map([...(live.listedVmids ?? [])].map((vmid) => [vmid, null]));
+    const list = { atSeconds, guests, freeVmids: new Set<number>() };
+    history.#timelines = new VmidTimelines(observeVmids(ledger, { tasks, list, reach: reach ?? undefined }));
+    return history;
+  }
+
+  get timelines(): VmidTimelines {
+    return this.#timelines;
+  }
+
+  /** Returns the period of the guest that has a VMID, or the time since it has been free. */
+  currentPeriodOf(vmid: number): Period {
+    return periodAt(this.#timelines.of(vmid));
+  }
+
+  /** Whether a request for a node's tasks has failed, so that any of its guests may have been replaced. */
+  hasFailed(node: string | null): boolean {
+    return this.#failedNodes.includes(node ?? '');
   }
 
   /** Returns a running task that may use the volumes of a VMID, or any file for `null`. */
@@ -92,7 +153,9 @@ export class TaskHistory {
   /** Returns the task that deleted a guest, unless the VMID was used again, or a restore was attempted. */
   deletionOf(vmid: number): Task | undefined {
     const last = this.of(vmid).find((task) => hasTaskSucceeded(task) || attempts(task, 'restore'));
-    return attempts(last, 'destroy') ? last : undefined;
+    return attempts(last, 'destroy') && this.currentPeriodOf(vmid).start?.type === 'deleted'
+      ? last
+      : undefined;
   }
 
   /** Returns the task that last created or restored a guest. A clone has none, because its task names the source. */
@@ -100,95 +163,48 @@ export class TaskHistory {
     return this.of(vmid).find((task) => hasCompleted(task, 'create', 'restore'));
   }
 
-  /** Returns whether a volume is newer than the creation of its guest, or else than the start of its node's log. */
+  /** Returns whether a volume is newer than the arrival of its VMID's last guest, or else than the start of its node's log. */
   isFromLastGuest(vmid: number, node: string, createdAtSeconds: number): boolean {
-    const oldest = this.#tasks.findLast((task) => task.node === node);
-    const since = this.creationOf(vmid) ?? oldest;
-    return since !== undefined && createdAtSeconds >= since.startSeconds;
+    const { start } =
+      this.#timelines.of(vmid).periods.findLast((period) => period.start?.type !== 'deleted') ?? {};
+    const sinceSeconds = start?.atSeconds ?? this.#startsSeconds.get(node);
+    return sinceSeconds !== undefined && createdAtSeconds >= sinceSeconds;
   }
 
   /** Whether the log of every node that has one is known to begin before a time. */
   reachesBackTo(seconds: number): boolean {
-    const oldest = new Map(this.#tasks.map(({ node, startSeconds }) => [node, startSeconds]));
-    return this.unreadNodes.length === 0 && oldest.size > 0 && Math.max(...oldest.values()) <= seconds;
+    const starts = [...this.#startsSeconds.values()];
+    return this.unreadNodes.length === 0 && starts.length > 0 && Math.max(...starts) <= seconds;
   }
 
-  /** Whether the guest that has a VMID was created, rather than restored, cloned or moved here. */
-  wasCreatedEmpty(vmid: number): boolean {
-    return attempts(this.#replacementsOf(vmid).at(-1), 'create');
-  }
-
-  /** Returns how the guest that has a VMID got it. A clone has no task of its own. */
-  originOf(vmid: number): { isRestore: boolean; atSeconds: number } | null {
-    const last = this.#replacementsOf(vmid).at(-1);
-    return last === undefined || attempts(last, 'destroy')
-      ? null
-      : { isRestore: attempts(last, 'restore'), atSeconds: last.startSeconds };
-  }
-
-  /** Returns the restores of VMs or containers that have succeeded or are running. */
-  restoresOf(kind: GuestKey['kind']): Task[] {
-    return this.#replacements.filter(({ type }) => type === lifecycleTaskType(kind, 'restore'));
+  /** Returns the restores of VMs or containers that have succeeded or are running, oldest first. */
+  restoresOf(kind: 'qemu' | 'lxc'): Task[] {
+    return this.#tasks
+      .filter(
+        (task) =>
+          attempts(task, 'restore') &&
+          lifecycleOf(task.endtime === null ? { ...task, status: null } : task)?.kind === kind,
+      )
+      .reverse();
   }
 
   /** Returns the archive that a restore has read; `null` if that is unknown. */
   async sourceOf(restore: Task): Promise<RestoredArchive | null> {
-    return findRestoredArchive((await this.#readLog(restore, maxRestoreLines)) ?? '');
-  }
-
-  /** Whether a clone was made in a period. Its task does not say which VMID it took. */
-  hasCloneBetween(fromSeconds: number, untilSeconds: number): boolean {
-    return this.#replacements.some(
-      (task) =>
-        attempts(task, 'clone') && fromSeconds <= task.startSeconds && task.startSeconds <= untilSeconds,
-    );
-  }
-
-  /** Returns the first task after a backup that may have changed which guest has its VMID. */
-  nextReplacement({ vmid, ctime }: { readonly vmid: number; readonly ctime: number }): Task | undefined {
-    return this.#replacements.find(
-      (task) => task.startSeconds >= ctime && (task.id === String(vmid) || attempts(task, 'clone')),
-    );
-  }
-
-  /** Returns the period around a time in which a VMID was neither created nor deleted. */
-  lifeAt(vmid: number, seconds: number): Life {
-    const limits = this.#replacementsOf(vmid).flatMap((task) =>
-      attempts(task, 'restore') ? [] : task.startSeconds,
-    );
-    return {
-      fromSeconds: limits.findLast((limit) => limit <= seconds) ?? 0,
-      untilSeconds: limits.find((limit) => limit > seconds) ?? Number.POSITIVE_INFINITY,
-    };
-  }
-
-  /**
-   * Returns the task that deleted the guest that had a VMID at a time. There is none if another guest took the VMID
-   * first, by a creation or by a restore from the backup of another VMID than its own or `formerVmid`.
-   */
-  async deletionAfter(
-    { vmid, kind }: GuestKey,
-    seconds: number,
-    formerVmid = vmid,
-  ): Promise<Task | undefined> {
-    for (const task of this.#replacementsOf(vmid)) {
-      if (task.startSeconds <= seconds) continue;
-      if (task.type === lifecycleTaskType(kind, 'destroy')) return task;
-      const source = task.type === lifecycleTaskType(kind, 'restore') ? await this.sourceOf(task) : null;
-      if (source?.vmid !== vmid && source?.vmid !== formerVmid) return undefined;
-    }
-    return undefined;
+    return findRestoredArchive((await this.#logs.read(restore.upid, logLimits.start)) ?? '');
   }
 
   /** Whether this cluster may have written an archive in a period. Other clusters use the same VMIDs. */
-  async mayHaveWritten({ name, vmid, namedSeconds }: RestoredArchive, life: Life): Promise<boolean> {
+  async mayHaveWritten(
+    { name, vmid, namedSeconds }: RestoredArchive,
+    life: Pick<Period, 'fromSeconds' | 'untilSeconds'>,
+  ): Promise<boolean> {
     const toleranceSeconds = name.startsWith('vzdump') ? maxUtcOffsetSeconds : 0;
     const fromSeconds = Math.max(life.fromSeconds, namedSeconds - toleranceSeconds);
     const untilSeconds = Math.min(life.untilSeconds, namedSeconds + toleranceSeconds);
     if (fromSeconds > untilSeconds) return false;
     for (const task of this.#backupsBetween(vmid, fromSeconds, untilSeconds)) {
-      const log = await this.#readLog(task, maxLogLines);
-      if (!log || log.includes(name) || log.split('\n').length >= maxLogLines) return true;
+      const log = await this.#logs.read(task.upid, logLimits.whole);
+      if (!log || log.includes(name) || log.split('\n').length >= logLimits.whole) return true;
     }
     return !this.reachesBackTo(fromSeconds);
   }
@@ -202,7 +218,7 @@ export class TaskHistory {
     let hasUnreadLog = false;
     const name = volid.slice(volid.indexOf('/') + 1);
     for (const task of ctime === null ? [] : this.#backupsBetween(vmid, ctime, ctime)) {
-      const log = (await this.#readLog(task, maxLogLines)) ?? '';
+      const log = (await this.#logs.read(task.upid, logLimits.whole)) ?? '';
       hasUnreadLog ||= log === '';
       if (
         (/ --storage (\S+)/.exec(log)?.[1] ?? 'local') === storageOfVolume(volid) &&
@@ -214,10 +230,6 @@ export class TaskHistory {
     return hasUnreadLog ? null : false;
   }
 
-  #replacementsOf(vmid: number): Task[] {
-    return this.#replacements.filter((task) => task.id === String(vmid) && !attempts(task, 'clone'));
-  }
-
   #backupsBetween(vmid: number | null, fromSeconds: number, untilSeconds: number): Task[] {
     return this.#tasks.filter(
       ({ type, id, startSeconds, endtime }) =>
@@ -226,14 +238,6 @@ export class TaskHistory {
         startSeconds <= untilSeconds &&
         fromSeconds <= (endtime ?? fromSeconds),
     );
-  }
-
-  #readLog({ upid }: Task, maxLines: number): Promise<string | null> {
-    const log =
-      this.#logs.get(upid) ??
-      orNull(readLogLines(this.#api, upid, maxLines).then((lines) => lines.join('\n')));
-    this.#logs.set(upid, log);
-    return log;
   }
 }
 

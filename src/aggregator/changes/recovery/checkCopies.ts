@@ -2,6 +2,7 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { bootOffCommand } from '../../../domain/backups/guestCommands.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import { deletionAfter, periodAt, restoreOf } from '../../collect/vmids/vmidTimeline.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import {
   type CopyAddress,
@@ -14,6 +15,7 @@ import { notChecked, toSeeAllGuests } from '../guards/notChecked.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
+import { readTaskHistory } from '../probe/taskHistory.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
@@ -225,24 +227,18 @@ async function skipIfFinished(
 
 /** Only a recovery in place asks this. On a spare cluster, users delete all copies in order to repeat a recovery. */
 async function isDeletionLogged(
-  { choices, copies, probe, facts }: PlanContext,
+  { choices, probe }: PlanContext,
   { guest }: GuestDraft,
   copy: RecoveredGuest,
 ): Promise<boolean> {
   if (choices.source !== choices.target) return false;
-  const tasks = await copies.tasksOf(probe);
+  const tasks = await readTaskHistory(probe);
   const { vmid, kind } = copyOf(copy);
   const sinceSeconds = copy.recovery.createdAtMs / 1000;
-  const deletion = await tasks.deletionAfter({ vmid, kind }, sinceSeconds, guest.vmid);
-  if (deletion === undefined) return false;
-  // A guest that was restored after its deletion has vanished in another way.
-  if (!facts.guests.has(vmid) && tasks.originOf(vmid)?.isRestore) return false;
-  // A log that begins after the recovery may show the deletion of a clone, which has no task under its own VMID.
+  const deletion = deletionAfter(tasks.timelines.of(vmid), kind, sinceSeconds, guest.vmid);
+  // Without the restore before it, the deletion may be that of a later guest.
   return (
-    tasks.reachesBackTo(sinceSeconds) ||
-    tasks
-      .restoresOf(kind)
-      .some(({ id, startSeconds }) => id === String(vmid) && startSeconds < deletion.startSeconds)
+    deletion !== undefined && restoreOf(periodAt(tasks.timelines.of(vmid), deletion.atSeconds)) !== undefined
   );
 }
 

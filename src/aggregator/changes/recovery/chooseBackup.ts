@@ -6,18 +6,19 @@ import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
-import { compareIdentities, haveSameIds } from '../../../pve/guestIdentity.ts';
 import { readNumber } from '../../../pve/values.ts';
-import { isCreatedAfter } from '../../collect/backups/guestRegistry.ts';
 import { backupNameOf } from '../../collect/backups/testedBackups.ts';
+import { relateGuests } from '../../collect/vmids/relateGuests.ts';
+import { toNodeSeconds } from '../../collect/vmids/vmidTimeline.ts';
 import { backupRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { blocked, warning } from '../preflight/findings.ts';
+import { readTaskHistory } from '../probe/taskHistory.ts';
 import { toListedBackups } from '../restore/backupList.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { restoreMessages } from '../restore/restoreMessages.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { identityOf, isKnownBackup, savedIdentityOf, vmidsOf } from './lostGuests.ts';
+import { isKnownBackup, isOneGuest, matchOf, savedIdentityOf, vmidsOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, type LostGuest, type PlanContext } from './planContext.ts';
 import type { TargetListing } from './targetBackups.ts';
 import { byNewest } from './targetBackups.ts';
@@ -89,11 +90,12 @@ async function search(
   isThorough: boolean,
 ): Promise<SearchResult> {
   const all = toListedBackups(listing, listing.isShared);
-  const handoverSeconds = await findHandover(context, guest);
-  const isOfLookalike = ({ vmid, volume, taken_at: time }: ListedBackup): boolean =>
-    vmid === guest.vmid &&
-    volume !== guest.choices.backup &&
-    ((time ?? 0) >= handoverSeconds || isOfTwin(context, guest, time ?? 0));
+  const isOfOtherGuest = await readOtherGuests(context, guest);
+  const isOfLookalike = (row: ListedBackup): boolean =>
+    row.vmid === guest.vmid &&
+    row.volume !== guest.choices.backup &&
+    ((isOfOtherGuest(row.taken_at ?? 0) && !isKnownBackup(guest, row)) ||
+      isOfTwin(context, guest, row.taken_at ?? 0));
   const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && !isOfLookalike(row));
   const tryRows = async (rows: readonly ListedBackup[], chosen?: string) => {
     const attempts = rows.filter((row, index) =>
@@ -115,12 +117,15 @@ async function search(
     const isKnown = (row: ListedBackup): boolean => isKnownBackup(guest, row);
     const depth = isThorough || candidates.some(isKnown) ? 'thorough' : 'samples';
     const own = (await context.backups.split(listing, candidates, depth)).flatMap(({ identity, backups }) => {
-      const match = identity === null ? 'plausible' : compareIdentities(identityOf(guest), identity);
+      const match = identity === null ? 'plausible' : matchOf(guest, identity);
       return match === 'different' || (match === 'similar' && !backups.some(isKnown)) ? [] : backups;
     });
     rows = candidates.filter((row) => own.includes(row));
   }
-  const isNewestForeign = all[0]?.kind !== guest.kind || rows[0] !== candidates[0] || all.some(isOfLookalike);
+  const isNewestForeign =
+    all[0]?.kind !== guest.kind ||
+    rows[0] !== candidates[0] ||
+    all.some((row) => isOfLookalike(row) && (row.taken_at ?? 0) >= (rows[0]?.taken_at ?? 0));
   return {
     ...(await tryRows(chosen === undefined ? rows : candidates, chosen)),
     rows,
@@ -128,25 +133,28 @@ async function search(
   };
 }
 
-/** Returns when a new guest took a lost guest's VMID. If it also took its MAC address, their backups look alike. */
-async function findHandover(
-  { choices, copies, probe, facts }: PlanContext,
-  { vmid, listed, lastSeenMs }: LostGuest,
-): Promise<number> {
-  const mayBeTaken =
-    choices.source === choices.target && listed === undefined && lastSeenMs > 0 && facts.guests.has(vmid);
-  const origin = mayBeTaken ? await copies.originOf(probe, vmid) : null;
-  return origin !== null && isCreatedAfter(origin, lastSeenMs / 1000)
-    ? origin.atSeconds
-    : Number.POSITIVE_INFINITY;
+/** Returns whether another guest had a lost guest's VMID at a time. If it also had its MAC address, their backups look alike. */
+async function readOtherGuests(
+  { choices, probe, saved }: PlanContext,
+  { vmid, lastSeenMs }: LostGuest,
+): Promise<(seconds: number) => boolean> {
+  if (lastSeenMs === 0) return () => false;
+  const isInPlace = choices.source === choices.target;
+  const timeline = (isInPlace ? (await readTaskHistory(probe)).timelines : saved.timelines).of(vmid);
+  const guest = { timeline, identity: null, atSeconds: toNodeSeconds(timeline, lastSeenMs) };
+  return (atSeconds) => {
+    const relation = relateGuests({ timeline, atSeconds, identity: null }, guest);
+    // An earlier backup that may be its own is better than none.
+    return relation === 'other' || (relation === 'unproven' && atSeconds > guest.atSeconds);
+  };
 }
 
 /** Whether another host made the backup of this time. One that did so until the loss continues afterward. */
 function isOfTwin({ saved }: PlanContext, guest: LostGuest, seconds: number): boolean {
   const lostAtMs = guest.lastSeenMs || saved.lastSeenMs;
   return (saved.series?.ofTwins(guest.vmid) ?? []).some(
-    ({ identity, fromSeconds, untilSeconds }) =>
-      haveSameIds(identity, identityOf(guest)) &&
+    ({ fromSeconds, untilSeconds, ...twin }) =>
+      isOneGuest(twin, guest) &&
       (seconds * 1000 > lostAtMs
         ? lostAtMs - untilSeconds * 1000 < maxUsualAgeMs
         : fromSeconds <= seconds && seconds <= untilSeconds),
@@ -169,7 +177,7 @@ async function inspect(
     return blocked('backup_corrupt', restoreMessages.testFailed({ volume }));
   const backup = await context.backups.inspect(listing, row);
   if ('code' in backup) return backup;
-  const match = compareIdentities(identityOf(guest), savedIdentityOf(backup));
+  const match = matchOf(guest, savedIdentityOf(backup));
   const disks = backup.config.disks.filter(({ key }) => parseDisk(key, '').role === 'data');
   const isEmpty = disks.length > 0 && !disks.some(({ hasData }) => hasData);
   const isKnown = isKnownBackup(guest, row);

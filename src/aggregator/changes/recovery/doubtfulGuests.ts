@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { attempts } from '../../collect/tasks/lifecycleTasks.ts';
+import { deletionAfter } from '../../collect/vmids/vmidTimeline.ts';
 import { warning } from '../preflight/findings.ts';
 import type { TaskHistory } from '../probe/taskHistory.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
@@ -32,7 +32,7 @@ export async function findDoubts(
   const byVmid = groupBy(guests, ({ vmid }) => vmid);
   // What was backed up after a creation or a recovery says nothing about the time before the loss.
   const latestSeconds = guests.reduce((max, { isOnTarget, vmid, backups }) => {
-    const arrival = isOnTarget ? tasks?.originOf(vmid)?.atSeconds : undefined;
+    const arrival = isOnTarget ? tasks?.currentPeriodOf(vmid).start?.atSeconds : undefined;
     const last = backups.find(({ taken_at: seconds }) => arrival === undefined || (seconds ?? 0) < arrival);
     return Math.max(max, last?.taken_at ?? 0);
   }, 0);
@@ -43,7 +43,8 @@ export async function findDoubts(
       byVmid.get(vmid)?.filter((other) => other !== guest && !isNewGuest(context, other, tasks)) ?? [];
     const lagSeconds = latestSeconds - lastSeconds;
     const flag = (code: string, message: string) => doubts.set(guest, warning(code, message, 'start'));
-    if (await tasks?.deletionAfter(guest, lastSeconds)) flag('may_be_deleted', messages.deletedSince());
+    if (tasks && deletionAfter(tasks.timelines.of(vmid), guest.kind, lastSeconds))
+      flag('may_be_deleted', messages.deletedSince());
     else if (rivals.some((other) => own.includes(other) && haveSharedVmid(guest, other)))
       flag('may_run_elsewhere', messages.vmidShared({ vmid }));
     else if (rivals.some((other) => lastBackupOf(other) > lastSeconds && !haveSharedVmid(guest, other)))
@@ -70,10 +71,12 @@ export function isNewGuest(
   tasks: TaskHistory | null,
 ): boolean {
   if (!isOnTarget) return false;
-  const creation = tasks?.creationOf(vmid);
-  return creation === undefined
-    ? !earlier.some(({ newVmid }) => newVmid === vmid)
-    : attempts(creation, 'create');
+  const type = tasks?.currentPeriodOf(vmid).start?.type;
+  return (
+    type === 'created' ||
+    type === 'cloned' ||
+    (type !== 'restored' && !earlier.some(({ newVmid }) => newVmid === vmid))
+  );
 }
 
 /** Allows for a weekend, a longer month and one failed night. A single backup is taken as a weekly one. */

@@ -1,10 +1,17 @@
 import type { RecoveryChoices } from '../../../contract/operate/recovery.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { type GuestIdentity, isSameIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
-import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
+import {
+  compareIdentities,
+  type GuestIdentity,
+  haveSameIds,
+  isSameIdentity,
+  toGuestIdentity,
+} from '../../../pve/guestIdentity.ts';
+import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
+import { isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
-import type { Candidate, LostGuest } from './planContext.ts';
+import type { Candidate, LostGuest, StorageGuest } from './planContext.ts';
 
 /** What is known about a lost guest. */
 
@@ -24,9 +31,7 @@ export function isKnownBackup({ copies }: Candidate, { volume }: { readonly volu
 /** Whether an earlier recovery has restored this guest. */
 export function isRecoveryOf(row: RecoveredGuest, guest: Candidate, backup?: InspectedBackup): boolean {
   const hasHadVmid = row.vmid === guest.vmid || guest.formerVmids.includes(row.vmid);
-  return (
-    hasHadVmid && row.kind === guest.kind && isSameIdentity(row.originalIdentity, identityOf(guest, backup))
-  );
+  return hasHadVmid && row.kind === guest.kind && isOriginalIn(row, { identity: identityOf(guest, backup) });
 }
 
 /** Whether the source is known to have the guest no longer. */
@@ -43,6 +48,20 @@ export function savedIdentityOf({ config }: InspectedBackup): GuestIdentity {
 export function identityOf(guest: Candidate, backup?: InspectedBackup): GuestIdentity {
   if (guest.profile == null && backup !== undefined) return savedIdentityOf(backup);
   return guest.identity ?? lastIdentityOf(guest);
+}
+
+/** Compares a guest with the identity in a backup. Its timeline may be lost with its host, so the IDs decide. */
+export function matchOf(guest: Candidate, saved: GuestIdentity): ReturnType<typeof compareIdentities> {
+  return compareIdentities(identityOf(guest), saved);
+}
+
+type Sighting = Pick<StorageGuest, 'vmid' | 'kind' | 'identity'>;
+
+/** Whether two records are of one guest. Under different VMIDs, only a generated ID shows that. */
+export function isOneGuest(a: Sighting, b: Sighting): boolean {
+  if (a.kind !== b.kind) return false;
+  if (a.identity === null || b.identity === null) return a.vmid === b.vmid;
+  return a.vmid === b.vmid ? isSameIdentity(a.identity, b.identity) : haveSameIds(a.identity, b.identity);
 }
 
 export function startsAtBoot({ profile }: LostGuest, backup: InspectedBackup): boolean {

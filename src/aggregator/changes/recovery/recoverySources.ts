@@ -8,6 +8,7 @@ import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { SavedGuest, VanishedGuests } from '../../collect/backups/backupInventory.ts';
 import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
 import type { StorageConfig } from '../../collect/storage/storageSites.ts';
+import type { VmidTimelines } from '../../collect/vmids/vmidTimeline.ts';
 
 /** What the collector has read or saved. None of it needs a reply from the cluster. */
 export interface RecoverySources {
@@ -32,6 +33,8 @@ export interface SavedSource {
   readonly formerNodes: VanishedGuests['nodes'];
   /** What the last survey has found about the owners of its backups. */
   readonly series: SeriesIndex | null;
+  /** The past of its VMIDs, as far as it was watched. */
+  readonly timelines: VmidTimelines;
   readonly storages: readonly StorageSite[];
   readonly map: StorageMap | null;
   readonly hasAllGuests: boolean;

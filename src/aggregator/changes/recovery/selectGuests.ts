@@ -1,16 +1,15 @@
 import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
-import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
+import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { warning } from '../preflight/findings.ts';
 import { readTaskHistory } from '../probe/taskHistory.ts';
 import { assignChoices } from './assignChoices.ts';
 import { findDoubts, isNewGuest } from './doubtfulGuests.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { identityOf, isKnownBackup, isRecoveryOf, vmidsOf } from './lostGuests.ts';
+import { isKnownBackup, isOneGuest, isRecoveryOf, matchOf, vmidsOf } from './lostGuests.ts';
 import type { Candidate, LostGuest, PlanContext, StorageGuest } from './planContext.ts';
-import { isOneGuest, readStorageGuests } from './storageGuests.ts';
+import { readStorageGuests } from './storageGuests.ts';
 
 /** Selects the guests of a recovery. One VMID can have had several guests, and one guest several VMIDs. */
 
@@ -147,7 +146,9 @@ async function addStorageGuests(context: PlanContext, recorded: readonly Candida
     }
     // Without a creation task, it may be a copy that `root` has put back.
     const hasRival = [...found, ...recorded].some((other) => other !== series && other.vmid === vmid);
-    if (isNewGuest(context, series, tasks) && (hasRival || tasks?.wasCreatedEmpty(vmid))) continue;
+    const { start = null } = tasks?.currentPeriodOf(vmid).line ?? {};
+    if (isNewGuest(context, series, tasks) && (hasRival || start === 'created' || start === 'cloned'))
+      continue;
     const doubt = doubts.get(series) ?? (areLostGuestsKnown ? unlistedWarning() : undefined);
     const name = identity?.name ?? null;
     const node = choices.source_node ?? null;
@@ -173,7 +174,7 @@ function isRecordOf(guest: Candidate, series: StorageGuest, all: readonly Storag
   return (
     (guest.vmid === series.vmid || guest.formerVmids.includes(series.vmid)) &&
     series.identity !== null &&
-    compareIdentities(identityOf(guest), series.identity) !== 'different' &&
+    matchOf(guest, series.identity) !== 'different' &&
     series.backups.some((backup) => isKnownBackup(guest, backup))
   );
 }

@@ -1,8 +1,8 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { orNull } from '../../../http/orNull.ts';
-import { haveSameIds, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { toListedBackups } from '../restore/backupList.ts';
+import { isOneGuest } from './lostGuests.ts';
 import type { PlanContext, StorageGuest } from './planContext.ts';
 import { byNewest } from './targetBackups.ts';
 
@@ -50,15 +50,6 @@ export function lastBackupOf({ backups }: StorageGuest): number {
 export function haveCoexisted(a: StorageGuest, b: StorageGuest): boolean {
   const firstBackupOf = ({ backups }: StorageGuest): number => backups.at(-1)?.taken_at ?? 0;
   return firstBackupOf(a) <= lastBackupOf(b) && firstBackupOf(b) <= lastBackupOf(a);
-}
-
-type Sighting = Pick<StorageGuest, 'vmid' | 'kind' | 'identity'>;
-
-/** Whether two records are of one guest. Under different VMIDs, only a generated ID shows that. */
-export function isOneGuest(a: Sighting, b: Sighting): boolean {
-  if (a.kind !== b.kind) return false;
-  if (a.identity === null || b.identity === null) return a.vmid === b.vmid;
-  return (a.vmid === b.vmid ? isSameIdentity : haveSameIds)(a.identity, b.identity);
 }
 
 /** A restored copy has the IDs of its original, but is another guest if both were kept. */

@@ -1,8 +1,8 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import { generatedIdsOf, isSameIdentity } from '../../../pve/guestIdentity.ts';
+import { generatedIdsOf } from '../../../pve/guestIdentity.ts';
 import { blocked, warning } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { identityOf, savedIdentityOf } from './lostGuests.ts';
+import { matchOf, savedIdentityOf } from './lostGuests.ts';
 import {
   addFindings,
   type GuestDraft,
@@ -29,7 +29,7 @@ export function markSuperseded({ earlier, choices }: PlanContext, all: readonly 
     const later = unread.find(
       ({ guest }) =>
         guest.lastSeenMs > draft.guest.lastSeenMs &&
-        isSameIdentity(identityOf(guest), savedIdentityOf(draft.backup)),
+        ['same', 'plausible'].includes(matchOf(guest, savedIdentityOf(draft.backup))),
     );
     if (later !== undefined)
       addFindings(

@@ -6,12 +6,12 @@ import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { compareIdentities, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { canSeeBackups } from '../../../pve/permissions.ts';
 import type { SavedConfig } from '../../../pve/savedConfig.ts';
 import { parseSavedConfig } from '../../../pve/savedConfig.ts';
 import type { RawRow } from '../../../pve/values.ts';
-import { readBackupSubject, toSavedContent } from '../../collect/backups/backupEvidence.ts';
+import { toSavedContent } from '../../collect/backups/backupEvidence.ts';
 import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import {
   backupReadTimeoutMs,
@@ -20,8 +20,9 @@ import {
 } from '../../collect/backups/backupListing.ts';
 import type { JudgedBackup } from '../../collect/backups/judgeBackups.ts';
 import { judgeBackups } from '../../collect/backups/judgeBackups.ts';
-import { readSeriesIndex } from '../backupOwners/readSeriesIndex.ts';
+import { readGuestEvidence } from '../backupOwners/readSubject.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { mayBeCopyOf } from '../guards/duplicates/copyReader.ts';
 import { blocked } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -102,21 +103,16 @@ export async function inspectBackup(
 
 /** Judges a backup as a replacement for the guest that has these settings. */
 export async function judgeForGuest(
-  api: ClusterApi,
+  probe: ClusterProbe,
   { listEntry, listing, config }: InspectedBackup,
   guest: GuestAddress,
   settings: RawRow,
 ): Promise<JudgedBackup | undefined> {
-  const current = await readBackupSubject(
-    api,
-    guest,
-    settings,
-    await api.storedEvidence?.idChanges(guest.vmid),
-  );
-  const subject = (await readSeriesIndex(api)).withFormerIds(guest.vmid, current);
+  const { api } = probe;
+  const evidence = await readGuestEvidence(probe, guest, settings);
   const tests = await api.storedEvidence?.testedBackups(listEntry.vmid ?? guest.vmid);
   const saved = new Map([[listEntry.volume, toSavedContent(config)]]);
-  return judgeBackups(listing, { kind: guest.kind, subject, saved, tests }).find(
+  return judgeBackups(listing, { ...evidence, saved, tests }).find(
     ({ volume }) => volume.volid === listEntry.volume,
   );
 }
@@ -147,5 +143,5 @@ export async function findOriginal(
   const current = node && (await orNull(probe.guestConfig(node.name, guest.kind, guest.vmid)));
   if (current == null) return guest;
   const saved = toGuestIdentity(parseGuestConfig(config.values));
-  return compareIdentities(saved, toGuestIdentity(current)) === 'different' ? undefined : guest;
+  return mayBeCopyOf(saved, current) ? guest : undefined;
 }

@@ -90,7 +90,7 @@ async function planTest(context: PlanContext, vmid: number): Promise<PlannedTest
     const nodes = await nodesFor(context, listed, guest.node);
     const backup = await inspectBackup(intentCluster.api, probe, nodes[0] ?? guest.node, listed.volume);
     if ('code' in backup) reasons.unshift(backup.message);
-    else if (isOwnBackup((await judgeForGuest(intentCluster.api, backup, address, values)) ?? listed))
+    else if (isOwnBackup((await judgeForGuest(probe, backup, address, values)) ?? listed))
       return placeCopy(context, backup, nodes);
   }
   return reasons[0] === undefined ? messages.noBackup() : messages.noVisibleBackup({ reason: reasons[0] });

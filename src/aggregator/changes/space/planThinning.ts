@@ -5,6 +5,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
 import { backupKindOf, parseBackupName } from '../../collect/backups/backupListing.ts';
+import { deletionAfter } from '../../collect/vmids/vmidTimeline.ts';
 import { applyRetention } from '../guards/backups/applyRetention.ts';
 import { readPruneMarks } from '../guards/backups/previewPruning.ts';
 import { ownerOfVolume } from '../guards/volumes/oldBackupRules.ts';
@@ -101,8 +102,13 @@ async function subjectOf(scan: StorageScan, row: PveVolume): Promise<Subject | n
   if (owner?.state === 'living') return owner.guest;
   if (owner?.state !== 'deleted' || named === null) return null;
   const identity = await scan.owners.identityIn({ ...named, volid: row.volid, ctime: row.ctime ?? 0 });
-  const { untilSeconds } = scan.tasks.lifeAt(named.vmid, row.ctime ?? 0);
-  return { vmid: named.vmid, kind: named.kind, name: identity?.name ?? null, deletedAtSeconds: untilSeconds };
+  const deletion = deletionAfter(scan.tasks.timelines.of(named.vmid), named.kind, row.ctime ?? 0);
+  return {
+    vmid: named.vmid,
+    kind: named.kind,
+    name: identity?.name ?? null,
+    deletedAtSeconds: deletion?.atSeconds ?? 0,
+  };
 }
 
 /** Counts what each guest keeps and loses if the offered backups are deleted. */

@@ -1,23 +1,20 @@
 import { holdsGuestData, isOnStorage } from '../../../base/guestDisk.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import { indicatesDamagedArchive } from '../../../pve/commandFailure.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { type GuestIdentity, generatedIdsOf, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { isNotImplemented } from '../../../pve/pveClient.ts';
 import type { SavedConfig } from '../../../pve/savedConfig.ts';
 import { parseSavedConfig } from '../../../pve/savedConfig.ts';
 import type { RawRow } from '../../../pve/values.ts';
-import { attempts } from '../tasks/lifecycleTasks.ts';
-import { type ReplacingTask, readReplacingTask } from '../tasks/replacingTask.ts';
+import type { IdChange } from '../vmids/relateGuests.ts';
+import type { VmidTimeline } from '../vmids/vmidTimeline.ts';
 import type { BackupListing } from './backupListing.ts';
-import { backupReadTimeoutMs, parseBackupName } from './backupListing.ts';
+import { backupReadTimeoutMs } from './backupListing.ts';
 import type { BackupEvidence, BackupSubject, SavedContent } from './judgeBackups.ts';
-import { judgeBackups, judgeListings } from './judgeBackups.ts';
-import type { RestoreInPlace } from './savedInspections.ts';
-import type { IdChange } from './storedEvidence.ts';
+import { judgeBackups } from './judgeBackups.ts';
 
 /** Reads what a verdict on a guest's backups needs beyond their list. */
 
@@ -25,75 +22,25 @@ import type { IdChange } from './storedEvidence.ts';
 const maxInspected = 3;
 
 /** Describes a guest for the comparison with its backups. */
-export async function readBackupSubject(
-  source: PveSource,
-  { node, vmid }: GuestAddress,
-  settings: RawRow,
-  idChanges: readonly IdChange[] = [],
-): Promise<BackupSubject> {
+export function toBackupSubject(settings: RawRow, idChanges: readonly IdChange[] = []): BackupSubject {
   const config = parseGuestConfig(settings);
-  const task = await readReplacingTask(source, { node, vmid });
   const identity = toGuestIdentity(config);
+  const ids = [identity.uuid, ...identity.macs].map((id) => id?.toLowerCase());
   return {
     identity,
-    formerIds: findFormerIds(identity, idChanges, typeof task === 'string' ? 0 : task.startMs),
+    idChanges: idChanges.filter(({ before, after }) => before.some((id) => !(after ?? ids).includes(id))),
     disks: config.disks
       .filter((disk) => holdsGuestData(disk) && isOnStorage(disk))
       .map(({ key, role, isBackedUp, volume, sizeBytes }) => ({ key, role, isBackedUp, volume, sizeBytes })),
-    origin: typeof task === 'string' ? task : toOrigin(task),
   };
 }
 
-/**
- * Returns a guest's last restore, if an inspected backup shows that it had the same VMID before.
- *
- * @param restoredAtMs the last restore to its VMID on any node. Its origin shows only those on its current node.
- */
-export function findRestoreInPlace(
-  vmid: number,
-  listings: readonly BackupListing[],
-  evidence: BackupEvidence,
-  restoredAtMs: number,
-): RestoreInPlace | undefined {
-  const origin = evidence.subject?.origin;
-  const atMs = Math.max(
-    restoredAtMs,
-    typeof origin === 'object' && origin.type === 'restore' ? origin.at * 1000 : 0,
-  );
-  if (atMs === 0) return undefined;
-  const ctime = judgeListings(listings, evidence).find(
-    ({ volume: { volid, ctime }, verdict }) =>
-      verdict === 'usable' &&
-      typeof evidence.saved?.get(volid) === 'object' &&
-      parseBackupName(volid)?.vmid === vmid &&
-      ctime !== null &&
-      ctime * 1000 <= atMs,
-  )?.volume.ctime;
-  return ctime == null ? undefined : { atMs, backupAtMs: ctime * 1000 };
-}
-
-/** Follows the changes back from the current IDs. A guest that was replaced between two reads also looks changed. */
-function findFormerIds(
-  identity: GuestIdentity,
-  changes: readonly IdChange[],
-  replacedAtMs: number,
-): string[] {
-  const ids = new Set(generatedIdsOf(identity));
-  for (const { before, after, seenAtMs } of changes) {
-    const leadsHere = after === null || after.some((id) => ids.has(id));
-    if (leadsHere && seenAtMs > replacedAtMs) for (const id of before) ids.add(id);
-  }
-  return [...ids];
-}
-
-function toOrigin(task: ReplacingTask): BackupSubject['origin'] {
-  // After its deletion, the guest was cloned or came from another node.
-  if (attempts(task, 'destroy')) return 'notListed';
-  return {
-    type: attempts(task, 'create') ? 'create' : 'restore',
-    at: task.startMs / 1000,
-  };
-}
+/** The guest that backups are compared with, and the past of its VMID. */
+export type GuestEvidence = Required<Pick<BackupEvidence, 'hasUnreadTasks'>> & {
+  readonly kind: 'qemu' | 'lxc';
+  readonly subject: BackupSubject;
+  readonly timeline: VmidTimeline;
+};
 
 /** Keeps what a verdict needs of a saved configuration, which can contain secrets. */
 export function toSavedContent({ values, disks }: SavedConfig): SavedContent {
@@ -112,17 +59,17 @@ export function toSavedContent({ values, disks }: SavedConfig): SavedContent {
  */
 export async function inspectBackups(
   source: PveSource,
-  kind: 'qemu' | 'lxc',
-  subject: BackupSubject,
+  guest: GuestEvidence,
   listings: readonly BackupListing[],
   known: Pick<BackupEvidence, 'saved' | 'tests'>,
 ): Promise<BackupEvidence> {
   const saved = new Map<string, SavedContent>();
   const { tests } = known;
-  const evidence = { kind, subject, saved, tests };
+  const { kind } = guest;
+  const evidence = { ...guest, saved, tests };
   const inspect = async (listing: BackupListing): Promise<void> => {
     const findCandidates = (applied: BackupEvidence['tests']) =>
-      judgeBackups(listing, { kind, subject, tests: applied }).flatMap(({ verdict, volume }) =>
+      judgeBackups(listing, { ...guest, tests: applied }).flatMap(({ verdict, volume }) =>
         verdict === 'unknown' || verdict === 'noData' ? volume : [],
       );
     // The newest backup shows whose backups these are, even if it failed its test.

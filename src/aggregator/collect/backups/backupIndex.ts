@@ -1,7 +1,8 @@
 import type { BackupProblemTarget } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { relateGuests } from '../vmids/relateGuests.ts';
+import type { VmidTimeline } from '../vmids/vmidTimeline.ts';
 import { type BackupHistory, type BackupRun, hasSucceeded } from './backupHistory.ts';
 import type { DeletedGuests } from './deletedGuests.ts';
-import type { RestoreInPlace } from './savedInspections.ts';
 import {
   type BackupCandidate,
   findJobsForRun,
@@ -23,8 +24,7 @@ export interface BackupSources {
   readonly deletedGuests: Pick<DeletedGuests, 'includes'>;
   /** Returns when a guest was created according to the guest itself, or 0 if that is not known. */
   readonly createdAtMs: (vmid: number) => number;
-  /** Returns the restore that brought back the guest that had this VMID before, if one is known. */
-  readonly restoreInPlace: (vmid: number) => RestoreInPlace | undefined;
+  readonly timelineOf: (vmid: number) => VmidTimeline;
   readonly timeZoneOf: (node: string) => string | null;
   readonly nowMs: number;
 }
@@ -85,19 +85,15 @@ export class BackupIndex {
     return this.successfulBackups(vmid).filter(({ run }) => !this.isNewerThan(vmid, run));
   }
 
-  /** Whether a task is known to have started while an earlier guest had this VMID. */
+  /** Whether a task started before the guest that has a VMID got it, and is not known to be of that guest. */
   isNewerThan(vmid: number, { startMs }: Pick<BackupRun, 'startMs'>): boolean {
-    const { history, createdAtMs, restoreInPlace } = this.sources;
+    const { createdAtMs, timelineOf } = this.sources;
     if (createdAtMs(vmid) > startMs) return true;
-    const replacedAtMs = history.ownTasksSinceMs(vmid);
-    const restore = restoreInPlace(vmid);
-    if (restore === undefined || replacedAtMs > restore.atMs) return replacedAtMs > startMs;
-    // Other guests may have had the VMID before the one in the backup, and between it and the restore.
-    const ownCreationMs = history.creationBefore(vmid, restore.backupAtMs);
-    return (
-      startMs < ownCreationMs ||
-      (startMs < restore.atMs && history.creationBefore(vmid, startMs) > restore.backupAtMs)
-    );
+    const timeline = timelineOf(vmid);
+    if (timeline.periods.length === 1) return false;
+    // A job can start in the second in which one of its guests is created.
+    const past = { timeline, atSeconds: startMs / 1000 + 0.5, identity: null, origin: 'own' } as const;
+    return relateGuests(past, { timeline, identity: null }) !== 'same';
   }
 
   /** Returns when the last successful backup of a guest to a storage started. With `null`, any storage counts. */

@@ -8,20 +8,22 @@ import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
-import { findRestoreInPlace, inspectBackups, readBackupSubject, readSavedContent } from './backupEvidence.ts';
+import { isBeingCreated } from '../tasks/lifecycleTasks.ts';
+import { type Period, periodAt, toNodeSeconds, type VmidTimeline } from '../vmids/vmidTimeline.ts';
+import { inspectBackups, readSavedContent, toBackupSubject } from './backupEvidence.ts';
 import type { BackupListing } from './backupListing.ts';
 import type { GuestProfiles } from './guestProfiles.ts';
 import type { BackupEvidence } from './judgeBackups.ts';
 import { judgeBackups, judgeListings } from './judgeBackups.ts';
 import { unexpectedFailure } from './readFailure.ts';
-import { hashProfile, type RestoreInPlace, type SavedInspection } from './savedInspections.ts';
+import { hashProfile, type SavedInspection } from './savedInspections.ts';
 import type { StoredEvidenceCache } from './storedEvidenceCache.ts';
 
 /** Inspects each guest's newest backups in the background, one guest at a time. */
 
 /** How many guests are inspected between two pauses, unless the throttle allows fewer. */
 const maxBatchSize = 25;
-/** An inspection reads the guest's configuration, its tasks, and the configuration in its newest backup. */
+/** An inspection reads the guest's configuration, and that in its newest backup, which costs the node twice as much. */
 const readsPerGuest = 3;
 /** A cluster that is not polled for this long after its pause gives up its share of the throttle. */
 const maxPollDelayMs = minuteMs;
@@ -45,10 +47,9 @@ export interface BackupInspectorOptions {
   readonly throttle?: GuestReadThrottle | undefined;
   readonly records: () => FleetRecords;
   readonly listingsOf: (vmid: number) => BackupListing[];
-  /** When a task last created or destroyed a guest with this VMID. */
-  readonly replacedAtMs: (vmid: number) => number;
-  /** When the last restore to this VMID ended. */
-  readonly restoredAtMs: (vmid: number) => number;
+  readonly timelineOf: (vmid: number) => VmidTimeline;
+  /** Whether a node's task list has failed, and has never been read. */
+  readonly hasUnreadTasks: (node: string) => boolean;
   /** Returns the volume IDs of the originals of a guest's newest synced copies. */
   readonly copiedVolumesOf: (vmid: number) => string[];
   readonly profiles: GuestProfiles;
@@ -58,10 +59,9 @@ export interface BackupInspectorOptions {
 }
 
 interface Inspection {
-  readonly evidence: BackupEvidence;
-  readonly replacedAtMs: number;
-  /** A restore that ends after this time has changed the guest's disks and origin. */
-  readonly coversRestoresUntilMs: number;
+  readonly evidence: Pick<BackupEvidence, 'subject' | 'saved'>;
+  /** The period of the guest that was inspected. A restore begins a new one, but can continue its line. */
+  readonly period: Period;
   readonly signature: string;
   /** Whether an inspected backup was damaged or had no data. */
   readonly hasFinding: boolean;
@@ -81,8 +81,6 @@ export class BackupInspector {
   readonly #singleFlight = new SingleFlight<void>();
   /** The inspections from before a restart that have not been compared with their guests yet. */
   readonly #restored = new Map<number, SavedInspection>();
-  /** Each guest's last restore from its own backup. It is kept after that backup is removed, and across restarts. */
-  readonly #restoresInPlace = new Map<number, RestoreInPlace>();
   /** The errors of the guests whose last two inspections have failed, by VMID. */
   readonly failures = new Map<number, string>();
   #restoring: Promise<void> | null = null;
@@ -98,28 +96,25 @@ export class BackupInspector {
   }
 
   /** Returns what is known about a guest's backups. Evidence about an earlier guest with its VMID is left out. */
-  evidenceOf({ vmid, kind }: Pick<Guest, 'vmid' | 'kind'>): BackupEvidence {
+  evidenceOf(guest: Pick<Guest, 'vmid' | 'kind' | 'node'>): BackupEvidence {
+    return this.#withContext(guest, this.#inspectionOf(guest.vmid)?.evidence);
+  }
+
+  #withContext(
+    { vmid, kind, node }: Pick<Guest, 'vmid' | 'kind' | 'node'>,
+    evidence: Inspection['evidence'] | undefined,
+  ) {
     const { series } = this.#options.stored;
-    const evidence = this.#inspectionOf(vmid)?.evidence;
     return {
       ...evidence,
-      subject: evidence?.subject && series.withFormerIds(vmid, evidence.subject),
+      subject: evidence?.subject && series.withRestoredIds(vmid, evidence.subject),
+      timeline: this.#options.timelineOf(vmid),
+      hasUnreadTasks: node !== null && this.#options.hasUnreadTasks(node),
       series: series.under(vmid),
       kind: kind === 'unknown' ? undefined : kind,
       tests: this.#options.stored.testsOf(vmid),
       newVolumes: this.#options.stored.newVolumesOf(vmid),
     };
-  }
-
-  /** Returns when a task created a guest, or 0 if that is not known. */
-  createdAtMs(vmid: number): number {
-    const origin = this.#inspectionOf(vmid)?.evidence.subject?.origin;
-    return typeof origin === 'object' && origin.type === 'create' ? origin.at * 1000 : 0;
-  }
-
-  /** Returns the restore that brought back the guest that had this VMID before, if one is known. */
-  restoreInPlace(vmid: number): RestoreInPlace | undefined {
-    return this.#restoresInPlace.get(vmid);
   }
 
   /** Whether an inspection has read a guest's configuration, and those in its newest backups. */
@@ -215,7 +210,7 @@ export class BackupInspector {
     listings: readonly BackupListing[] = this.#options.listingsOf(guest.vmid),
   ): Promise<void> {
     return this.#singleFlight.run(String(guest.vmid), async () => {
-      const { clock, profiles } = this.#options;
+      const { clock, profiles, stored } = this.#options;
       let failure: string | null = null;
       const get: PveGet = (...request) =>
         this.#options.get(...request).catch((error: unknown) => {
@@ -224,41 +219,33 @@ export class BackupInspector {
         });
       const { node, kind, vmid } = guest;
       if (node === null || kind === 'unknown' || !this.#isDue(guest, listings)) return;
-      const replacedAtMs = this.#options.replacedAtMs(vmid);
-      const coversRestoresUntilMs = this.#options.restoredAtMs(vmid);
-      let evidence = this.evidenceOf(guest);
+      const period = periodAt(this.#options.timelineOf(vmid));
+      const tests = stored.testsOf(vmid);
+      let evidence = this.#inspectionOf(vmid)?.evidence ?? {};
       const config = await orNull(pveApi.guestConfig.read(get, { node, kind, vmid, current: 1 }));
       if (config !== null) {
         profiles.record({ node, kind, vmid }, config);
         if (this.#adoptRestored(guest, listings)) return;
         const known = evidence.saved;
-        const idChanges = await this.#options.stored.readIdChanges(vmid);
-        const current = await readBackupSubject(get, { node, kind, vmid }, config, idChanges ?? []);
-        const subject =
-          idChanges === null ? { ...current, formerIds: evidence.subject?.formerIds ?? [] } : current;
-        // A node's task history is rotated, and stays behind when the guest migrates.
-        const origin =
-          typeof subject.origin === 'object' ? subject.origin : (evidence.subject?.origin ?? subject.origin);
-        evidence = await inspectBackups(
-          get,
-          kind,
-          this.#options.stored.series.withFormerIds(
-            vmid,
-            origin === 'unreadable' ? subject : { ...subject, origin },
-          ),
-          listings,
-          { ...evidence, saved: known ?? this.#restoredDamage(vmid) },
+        const subject = toBackupSubject(
+          config,
+          (await stored.readIdChanges(vmid)) ?? evidence.subject?.idChanges,
         );
-        evidence = {
-          ...evidence,
-          saved: await this.#withCopies({ vmid, kind }, listings, evidence.saved, known),
-        };
+        const { timeline, hasUnreadTasks } = this.#withContext(guest, undefined);
+        const { saved } = await inspectBackups(
+          get,
+          { kind, timeline, hasUnreadTasks, subject: stored.series.withRestoredIds(vmid, subject) },
+          listings,
+          { tests, saved: known ?? this.#restoredDamage(vmid) },
+        );
+        evidence = { subject, saved: await this.#withCopies({ vmid, kind }, listings, saved, known) };
       }
       const hasFailed = config === null || !isComplete(evidence);
-      const isUsable = !hasFailed && judgeListings(listings, evidence)[0]?.verdict === 'usable';
+      const isUsable =
+        !hasFailed && judgeListings(listings, this.#withContext(guest, evidence))[0]?.verdict === 'usable';
       const { subject, saved = [] } = evidence;
       const profile = profiles.get(vmid);
-      const signature = signatureOf(guest, listings, evidence.tests);
+      const signature = signatureOf(guest, listings, tests);
       const maxAgeMs = isUsable ? maxAgesMs.usable : maxAgesMs.other;
       const savedForm =
         !hasFailed && subject !== undefined && profile !== undefined
@@ -277,8 +264,7 @@ export class BackupInspector {
       this.#record(guest, listings, {
         evidence,
         hasFailed,
-        replacedAtMs,
-        coversRestoresUntilMs,
+        period,
         signature,
         dueAtMs: clock.monotonicMs() + (error !== null && !isRepeated ? retryMs : maxAgeMs),
         savedForm,
@@ -288,24 +274,16 @@ export class BackupInspector {
   }
 
   #record(
-    { vmid, kind }: Guest,
+    guest: Guest,
     listings: readonly BackupListing[],
     inspection: Omit<Inspection, 'hasFinding'>,
   ): void {
-    const { hasFailed = false, savedForm } = inspection;
-    const evidence = { ...inspection.evidence, kind: kind === 'unknown' ? undefined : kind };
-    const keepsFinding = hasFailed && this.#inspectionOf(vmid)?.hasFinding === true;
+    const { vmid, kind } = guest;
+    const evidence = this.#withContext(guest, inspection.evidence);
+    const keepsFinding = inspection.hasFailed === true && this.#inspectionOf(vmid)?.hasFinding === true;
     const hasFinding =
       kind !== 'unknown' && listings.some((listing) => hasBadNewestBackup(listing, evidence));
-    const restoreInPlace =
-      findRestoreInPlace(vmid, listings, evidence, this.#options.restoredAtMs(vmid)) ??
-      this.restoreInPlace(vmid);
-    if (restoreInPlace !== undefined) this.#restoresInPlace.set(vmid, restoreInPlace);
-    this.#inspections.set(vmid, {
-      ...inspection,
-      hasFinding: hasFinding || keepsFinding,
-      savedForm: savedForm && restoreInPlace ? { ...savedForm, restoreInPlace } : savedForm,
-    });
+    this.#inspections.set(vmid, { ...inspection, hasFinding: hasFinding || keepsFinding });
     this.#restored.delete(vmid);
     this.failures.delete(vmid);
     this.#options.changed(vmid);
@@ -347,11 +325,7 @@ export class BackupInspector {
   #restore(): Promise<void> {
     this.#restoring ??= this.#options.stored.readInspections().then((inspections) => {
       for (const saved of inspections) {
-        const { vmid, restoreInPlace } = saved;
-        if (!this.#inspections.has(vmid)) this.#restored.set(vmid, saved);
-        if (restoreInPlace === undefined || this.#restoresInPlace.has(vmid)) continue;
-        this.#restoresInPlace.set(vmid, restoreInPlace);
-        this.#options.changed(vmid);
+        if (!this.#inspections.has(saved.vmid)) this.#restored.set(saved.vmid, saved);
       }
     });
     return this.#restoring;
@@ -369,8 +343,10 @@ export class BackupInspector {
     if (savedForm === undefined || profile === undefined) return false;
     const { subject, contents, signature, profileHash, inspectedAtMs, maxAgeMs } = savedForm;
     const ageMs = clock.now() - inspectedAtMs;
-    const replacedAtMs = this.#options.replacedAtMs(vmid);
-    if (ageMs < 0 || ageMs >= maxAgeMs || replacedAtMs > inspectedAtMs) return false;
+    const timeline = this.#options.timelineOf(vmid);
+    const period = periodAt(timeline);
+    if (ageMs < 0 || ageMs >= maxAgeMs || period.fromSeconds >= toNodeSeconds(timeline, inspectedAtMs))
+      return false;
     if (
       signature !== signatureOf(guest, listings, stored.testsOf(vmid)) ||
       profileHash !== hashProfile(profile)
@@ -379,8 +355,7 @@ export class BackupInspector {
     const evidence = { subject, saved: new Map(contents) };
     this.#record(guest, listings, {
       evidence,
-      replacedAtMs,
-      coversRestoresUntilMs: inspectedAtMs,
+      period,
       signature,
       dueAtMs: clock.monotonicMs() + maxAgeMs - ageMs,
       savedForm,
@@ -428,19 +403,24 @@ export class BackupInspector {
 
   #inspectionOf(vmid: number): Inspection | undefined {
     const inspection = this.#inspections.get(vmid);
-    return inspection?.replacedAtMs === this.#options.replacedAtMs(vmid) ? inspection : undefined;
+    if (inspection === undefined) return undefined;
+    const timeline = this.#options.timelineOf(vmid);
+    // The timeline of that time may have lacked an event, or a proof.
+    const then = periodAt(timeline, Math.max(inspection.period.fromSeconds, 0) + 1);
+    const now = periodAt(timeline);
+    return then === now || (now.line.key !== null && now.line.key === then.line.key) ? inspection : undefined;
   }
 
   #isDue(guest: Guest, listings: readonly BackupListing[]): boolean {
     const { records, clock } = this.#options;
     // A guest that is being created or restored has no identity yet.
-    if (listings.length === 0 || guest.lock === 'create' || guest.lock === 'clone') return false;
+    if (listings.length === 0 || isBeingCreated(guest)) return false;
     if (!records().nodes.some(({ name, online }) => name === guest.node && online === true)) return false;
     const last = this.#inspectionOf(guest.vmid);
     return (
       last === undefined ||
       clock.monotonicMs() >= last.dueAtMs ||
-      this.#options.restoredAtMs(guest.vmid) > last.coversRestoresUntilMs ||
+      periodAt(this.#options.timelineOf(guest.vmid)).fromSeconds !== last.period.fromSeconds ||
       last.signature !== signatureOf(guest, listings, this.#options.stored.testsOf(guest.vmid))
     );
   }
@@ -473,7 +453,7 @@ function hasBadNewestBackup(listing: BackupListing, evidence: BackupEvidence): b
   return false;
 }
 
-function isComplete(evidence: BackupEvidence | undefined): boolean {
+function isComplete(evidence: Inspection['evidence'] | undefined): boolean {
   return evidence?.saved !== undefined && ![...evidence.saved.values()].includes('unreadable');
 }
 

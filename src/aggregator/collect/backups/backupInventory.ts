@@ -5,6 +5,7 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { parseJson } from '../../../base/parseJson.ts';
 import { SingleFlight } from '../../../base/singleFlight.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { ownName } from '../../../contract/guestName.ts';
 import { guestCoverageSchema } from '../../../contract/model/storage/backupCoverage.ts';
 import {
   type NodeEvidence,
@@ -14,6 +15,7 @@ import {
 } from '../../../domain/hardware/siteEvidence.ts';
 import { addressOf } from '../../../domain/hardware/storageHosts.ts';
 import { mapInSlices } from '../../../http/mapInSlices.ts';
+import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import type { StorageConfig } from '../storage/storageSites.ts';
 import { storageConfigSchema } from '../storage/storageSites.ts';
@@ -230,10 +232,7 @@ export class BackupInventory {
     const { value, readAtMs = 0 } = (await this.#repository.load(`cluster:${cluster}`)) ?? {};
     const known = this.#entries.get(cluster);
     if (known !== undefined && readAtMs <= Math.max(known.storedAtMs, known.current?.readAtMs ?? 0)) return;
-    const rows = await mapInSlices(
-      [...(await this.#repository.loadGuests(cluster, 'record'))],
-      ([vmid, json]) => [vmid, savedGuestSchema.safeParse(parseJson(json)).data] as const,
-    );
+    const rows = await loadSavedGuests(this.#repository, cluster);
     const guests = new Map(rows.flatMap(([vmid, guest]) => (guest === undefined ? [] : [[vmid, guest]])));
     const site = savedSchema.safeParse(value).data;
     const current = site && {
@@ -295,6 +294,28 @@ export class BackupInventory {
       timeoutMs,
     );
   }
+}
+
+/** Returns the stored row of each guest, or `undefined` for a damaged one. Rejects if the store fails. */
+export async function loadSavedGuests(repository: BackupInventoryRepository, cluster: string) {
+  return mapInSlices(
+    [...(await repository.loadGuests(cluster, 'record'))],
+    ([vmid, json]) => [vmid, savedGuestSchema.safeParse(parseJson(json)).data] as const,
+  );
+}
+
+/** Returns the identity in a guest's saved row. */
+export function lastIdentityOf({
+  vmid,
+  name,
+  profile,
+}: Pick<SavedGuest, 'vmid' | 'name' | 'profile'>): GuestIdentity {
+  return {
+    name: ownName({ vmid, name }),
+    uuid: profile?.uuid ?? null,
+    createdAtSeconds: profile?.createdAtMs == null ? null : profile.createdAtMs / 1000,
+    macs: profile?.networks.flatMap(({ mac }) => mac ?? []) ?? [],
+  };
 }
 
 /** Returns the guests that `keepVanished` has stored. Rejects if the store fails. */

@@ -17,10 +17,13 @@ import type { KeyReadResult } from '../polling/keyedPoller.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { FailedThaws } from '../tasks/failedThaws.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
+import { VmidRecorder } from '../vmids/vmidRecorder.ts';
+import { periodAt } from '../vmids/vmidTimeline.ts';
 import { BackupContent } from './backupContent.ts';
 import { BackupHistory } from './backupHistory.ts';
 import { BackupIndex } from './backupIndex.ts';
 import { BackupInspector } from './backupInspector.ts';
+import { lastIdentityOf } from './backupInventory.ts';
 import type { BackupListing } from './backupListing.ts';
 import { BackupLogReader } from './backupLogReader.ts';
 import { ClusterSettings } from './clusterSettings.ts';
@@ -79,6 +82,7 @@ export class BackupReader implements Disposable {
   readonly profiles: GuestProfiles;
   readonly stored: StoredEvidenceCache;
   readonly tasks: TaskHistory;
+  readonly vmids: VmidRecorder;
   readonly settings: ClusterSettings;
   readonly thaws: FailedThaws;
   readonly earlierFindings = new EarlierFindings();
@@ -122,6 +126,23 @@ export class BackupReader implements Disposable {
     this.stored = new StoredEvidenceCache({ clock, listingsOf, changed: evidenceChanged });
     this.content.formerSeriesOf = (vmid) => this.stored.series.formerOf(vmid);
     this.profiles = new GuestProfiles(guestChanged);
+    this.vmids = new VmidRecorder({
+      get,
+      clock,
+      tasks: options.tasks,
+      records: options.records,
+      changed: evidenceChanged,
+      store: () => this.stored.source?.ledger,
+      backupTasks: () => this.#history.nodes.flatMap((node) => this.#history.runsOn(node)),
+      identityOf: (guest) => {
+        const profile = this.profiles.currentOf(guest);
+        return profile === undefined ? null : lastIdentityOf({ vmid: guest.vmid, name: guest.name, profile });
+      },
+      readClockOffsetMs: async (node) => {
+        await this.#nodeClocks.readDue([node]);
+        return this.#nodeClocks.value(node)?.clockOffsetMs;
+      },
+    });
     this.inspector = new BackupInspector({
       clock,
       throttle: options.throttle,
@@ -137,8 +158,8 @@ export class BackupReader implements Disposable {
       get,
       records: options.records,
       listingsOf,
-      replacedAtMs: (vmid) => this.#history.replacedAtMs(vmid),
-      restoredAtMs: (vmid) => this.#history.restoredAtMs(vmid),
+      timelineOf: (vmid) => this.vmids.timelineOf(vmid),
+      hasUnreadTasks: (node) => this.tasks.canSee(node) && this.tasks.resultOf(node)?.value === null,
     });
     this.#restores = new FailedRestores({ get, clock, records: options.records, stored: this.stored });
     this.settings = new ClusterSettings(get, clock);
@@ -159,6 +180,7 @@ export class BackupReader implements Disposable {
     options.tasks.onDidReadNode((event) => {
       this.#restores.recordTasks(event.tasks);
       this.#history.addNodeTasks(event);
+      this.vmids.addTasks(event.tasks);
     });
     this.#nodeClocks = new KeyedPoller({
       clock,
@@ -300,6 +322,7 @@ export class BackupReader implements Disposable {
     this.#hasClusterTasks = true;
     this.#restores.recordTasks(tasks);
     this.#history.add(tasks);
+    this.vmids.addTasks(tasks);
   }
 
   /** Reads the jobs, the nodes' tasks and the stored evidence if they are due. */
@@ -310,6 +333,7 @@ export class BackupReader implements Disposable {
       tasks.readDue(nodes).then(() => this.#restores.poll(nodes.filter((node) => tasks.canSee(node)))),
       this.#readSchedules(nodes),
     ]);
+    await this.vmids.update();
     // Both need the same privilege. No verdict waits for the settings.
     const jobs = this.#jobs.value(clusterKey);
     if (jobs !== null) void this.settings.readDue(jobs, nodes);
@@ -317,6 +341,7 @@ export class BackupReader implements Disposable {
 
   /** Reads only what is needed to explain the backups in `/cluster/tasks`. */
   async readForTasks(): Promise<void> {
+    await this.vmids.updateFromTasks();
     if (this.#history.nodes.length > 0) await this.#readSchedules(this.onlineNodes);
   }
 
@@ -350,9 +375,12 @@ export class BackupReader implements Disposable {
       jobs: this.#jobs.value(clusterKey),
       guests,
       hasAllGuests,
-      createdAtMs: (vmid) =>
-        Math.max(this.profiles.get(vmid)?.createdAtMs ?? 0, this.inspector.createdAtMs(vmid)),
-      restoreInPlace: (vmid) => this.inspector.restoreInPlace(vmid),
+      createdAtMs: (vmid) => {
+        const { start, sinceSeconds } = periodAt(this.vmids.timelineOf(vmid)).line;
+        const byTaskMs = start === 'created' || start === 'cloned' ? sinceSeconds * 1000 : 0;
+        return Math.max(this.profiles.get(vmid)?.createdAtMs ?? 0, byTaskMs);
+      },
+      timelineOf: (vmid) => this.vmids.timelineOf(vmid),
       deletedGuests: this.#deletedGuests,
       timeZoneOf: (node) => this.#nodeClocks.value(node)?.timeZone ?? null,
       nowMs: this.#options.clock.now(),
@@ -369,6 +397,7 @@ export class BackupReader implements Disposable {
     this.#jobs.invalidate();
     this.tasks.invalidate();
     this.content.invalidate();
+    this.vmids.invalidate();
   }
 
   dispose(): void {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { AccessSubject } from '../access/accessSubject.ts';
 import type { BackgroundCheck } from '../checks/check.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
@@ -44,6 +45,10 @@ export class BackupSubject implements Subject<SavedBackups> {
 
   readInBackground(): void {
     if (!this.#context.reader.onlyMyGuests) void this.tracker.readAll();
+  }
+
+  afterRound({ clusters: [cluster] }: FleetRecords): void {
+    if (cluster?.freshness.error !== null) this.tracker.reader.vmids.interrupt();
   }
 
   invalidate(): void {

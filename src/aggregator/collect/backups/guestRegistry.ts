@@ -4,6 +4,9 @@ import {
   haveSameIds,
   isSameIdentity,
 } from '../../../pve/guestIdentity.ts';
+import { relateGuests } from '../vmids/relateGuests.ts';
+import { isNewSince, periodAt, type VmidTimeline } from '../vmids/vmidTimeline.ts';
+import { lastIdentityOf, type SavedGuest } from './backupInventory.ts';
 import type { GuestInstance, RestoreRecord } from './ownership.ts';
 
 /** A living or lost guest of any monitored cluster. Test copies are left out. */
@@ -20,8 +23,8 @@ export interface RegisteredGuest extends GuestInstance {
   readonly isDismissed: boolean;
   /** Whether it has a usable backup under its current VMID. */
   readonly hasOwnBackup: boolean;
-  /** How it got its VMID, if a task log shows that. */
-  readonly origin: { readonly isRestore: boolean; readonly atSeconds: number } | null;
+  /** That of its VMID in its own cluster. */
+  readonly timeline: VmidTimeline;
 }
 
 /** A guest as it was at some time, such as in a backup. */
@@ -33,7 +36,7 @@ export interface PastGuest extends GuestInstance {
 /** Evidence that a guest had a VMID at a time. */
 export type Sighting = Omit<PastGuest, 'kind'>;
 
-/** Follows guests across names, VMIDs and clusters, by their IDs and the recorded restores. It sends no request. */
+/** Follows guests across VMIDs and clusters, by their timelines, their IDs and the recorded restores. It sends no request. */
 export class GuestRegistry {
   readonly restores: readonly RestoreRecord[];
   readonly #byId = new Map<string | number, RegisteredGuest[]>();
@@ -57,7 +60,7 @@ export class GuestRegistry {
   /** Returns what has become of a guest. With several results, it is not known which is the guest and which a copy. */
   trace(past: PastGuest, visited = new Set<RestoreRecord>()): RegisteredGuest[] {
     const same = [...new Set(idsOf(past).flatMap((id) => this.#byId.get(id) ?? []))].filter(
-      (guest) => guest.kind === past.kind && this.#isSame(past, guest),
+      (guest) => guest.kind === past.kind && this.#isSame(past, guest, visited.size > 0),
     );
     const current = same.filter(({ state, isReplaced }) => state === 'living' && !isReplaced);
     const unmoved = current.filter(({ vmid }) => vmid === past.vmid);
@@ -80,6 +83,13 @@ export class GuestRegistry {
     return all.filter((guest) => rank(guest) === best);
   }
 
+  /** Returns the living guest of the own cluster that a guest has become under another VMID or with new IDs. */
+  findMoved(past: PastGuest): GuestInstance | null {
+    const [guest, rival] = this.trace(past);
+    const hasMoved = guest?.isOwn && guest.state === 'living' && !isSameInstance(guest, past);
+    return hasMoved && rival === undefined ? { vmid: guest.vmid, identity: guest.identity } : null;
+  }
+
   /** Returns the own cluster's lost guests that had a VMID at a time or later. */
   lostWith(vmid: number, seconds: number): RegisteredGuest[] {
     return (this.#byId.get(vmid) ?? []).filter(
@@ -88,30 +98,45 @@ export class GuestRegistry {
     );
   }
 
-  #isSame(past: PastGuest, guest: RegisteredGuest): boolean {
-    const { origin, identity } = guest;
-    if (isCreatedAfter(origin, past.atSeconds)) return false;
-    if (guest.vmid === past.vmid)
-      return guest.isOwn ? isSameInstance(past, guest) : haveSameIds(past.identity, identity);
-    if (!haveSameIds(past.identity, identity) || (origin !== null && origin.atSeconds < past.atSeconds))
-      return false;
+  /** @param isRestored whether `past` is what a restore has created, in any cluster. */
+  #isSame(past: PastGuest, guest: RegisteredGuest, isRestored: boolean): boolean {
+    const { timeline, identity, lastSeenSeconds } = guest;
+    if (guest.vmid === past.vmid && guest.isOwn)
+      return (
+        relateGuests(
+          { ...past, timeline: isRestored ? null : timeline, origin: 'presumed' },
+          { timeline, identity, atSeconds: lastSeenSeconds },
+        ) === 'same'
+      );
+    const period = periodAt(timeline, lastSeenSeconds);
+    if (isNewSince(period, past.atSeconds) || !haveSameIds(past.identity, identity)) return false;
+    if (guest.vmid === past.vmid) return true;
+    if (period.start !== null && period.fromSeconds < past.atSeconds) return false;
     // A guest that already existed at that time is a copy.
     if (this.#sightings.some((seen) => seen.atSeconds < past.atSeconds && isSameInstance(seen, guest)))
       return false;
-    if (origin !== null || guest.state === 'lost' || compareIdentities(past.identity, identity) === 'same')
+    if (
+      period.start !== null ||
+      guest.state === 'lost' ||
+      compareIdentities(past.identity, identity) === 'same'
+    )
       return true;
     // A new container is often given an old MAC address, to keep its DHCP lease.
     return haveSameName(past.identity, identity) && (!guest.isOwn || this.#isLogged(past.atSeconds));
   }
 }
 
-/** Whether a guest was set up anew after a time. It then has no data of an earlier guest, whatever its addresses are. */
-export function isCreatedAfter(origin: RegisteredGuest['origin'], seconds: number): boolean {
-  return origin !== null && !origin.isRestore && origin.atSeconds > seconds;
+/** Returns the record of a restore, or `null` if its guest has kept its VMID and its IDs. */
+export function toRestoreRecord(record: RestoreRecord): RestoreRecord | null {
+  return isSameInstance(record.from, record.to) ? null : record;
 }
 
-/** Whether two records describe one guest under one VMID. */
-export function isSameInstance(a: GuestInstance, b: GuestInstance): boolean {
+/** Whether two listed guests with one VMID in different clusters are an original and its copy. */
+export function areTwins(a: SavedGuest, b: SavedGuest): boolean {
+  return a.kind === b.kind && haveSameIds(lastIdentityOf(a), lastIdentityOf(b));
+}
+
+function isSameInstance(a: GuestInstance, b: GuestInstance): boolean {
   return a.vmid === b.vmid && isSameIdentity(a.identity, b.identity);
 }
 

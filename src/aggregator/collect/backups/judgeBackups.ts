@@ -7,10 +7,12 @@ import type { BackupDisk } from '../../../contract/model/storage/backupCopy.ts';
 import { isSavedDisk } from '../../../domain/backups/backupDisks.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
-import { compareIdentities, generatedIdsOf } from '../../../pve/guestIdentity.ts';
+import { findRestoredArchive } from '../../../pve/restoreLog.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import { shortKey } from '../storage/storageSites.ts';
+import { type IdChange, type PastGuest, type Relation, relateGuests } from '../vmids/relateGuests.ts';
+import { periodAt, type VmidTimeline } from '../vmids/vmidTimeline.ts';
 import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
 import type { StraySeries } from './ownership.ts';
@@ -24,16 +26,12 @@ import { backupNameOf, checksOf, lastCheckOf, mayShareDamage, parseSnapshotName 
  * Approvals give it live evidence, and `backupInspector.ts` cached evidence.
  */
 
-/** The guest that backups are compared with. Times are epoch seconds. */
+/** The guest that backups are compared with. */
 export interface BackupSubject {
   readonly identity: GuestIdentity;
-  /** The MAC addresses and UUIDs that its history shows, in lowercase. */
-  readonly formerIds?: readonly string[];
-  /** Whether it was restored from the backup of another VMID. A namesake under its own VMID is then another guest. */
-  readonly isRenumbered?: boolean;
+  /** How its MAC addresses or its UUID have changed. */
+  readonly idChanges: readonly IdChange[];
   readonly disks: readonly Pick<GuestDisk, 'key' | 'role' | 'isBackedUp' | 'volume' | 'sizeBytes'>[];
-  /** The guest's last creation or restore in its node's task history. */
-  readonly origin: { readonly type: 'create' | 'restore'; readonly at: number } | 'notListed' | 'unreadable';
 }
 
 /** What the configuration in a backup shows. `unsupported`: the server, or a proxy, does not offer it. */
@@ -47,6 +45,10 @@ export type SavedContent =
 export interface BackupEvidence {
   readonly kind?: 'qemu' | 'lxc' | undefined;
   readonly subject?: BackupSubject | undefined;
+  /** That of the guest's VMID. Without it, the backups are compared with no guest. */
+  readonly timeline?: VmidTimeline | undefined;
+  /** Whether the task list of the guest's node could not be read. */
+  readonly hasUnreadTasks?: boolean | undefined;
   /** By volume ID. */
   readonly saved?: ReadonlyMap<string, SavedContent>;
   /** Whose the older backups with this VMID are, where a survey has read that. */
@@ -63,6 +65,8 @@ export interface JudgedBackup {
   readonly volume: ListedBackup;
   readonly storage: string;
   readonly verdict: BackupVerdict;
+  /** Whether its verdict is `unknown` because nothing proves that it is of this guest. */
+  readonly isUnproven: boolean;
   /** The disks that it contains; `null` if they are not known. */
   readonly disks: readonly BackupDisk[] | null;
   /** The guest's volumes that were created after it, whatever their names. */
@@ -111,11 +115,12 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
   return listing.volumes.toSorted(byNewest).map((volume) => {
     const kind = backupKindOf(volume);
     const saved = evidence.saved?.get(volume.volid);
-    const content = judgeContent(volume, evidence, hasInspectedNewer);
+    const relation = relateBackup(volume, evidence);
+    const content = judgeContent(volume, evidence, relation, hasInspectedNewer);
     const check = checks.length === 0 ? undefined : lastCheckOf(backupNameOf(volume.volid), checks);
     const problem =
       findDamage(volume, saved, damageFoundAt.get(kind), check) ??
-      findSharedDamage(volume, checks, evidence.subject) ??
+      findSharedDamage(volume, checks, evidence) ??
       keyProblems.get(volume.encrypted);
     recordDamage(volume, Number.POSITIVE_INFINITY);
     if (saved !== undefined) inherited = content ?? inherited;
@@ -126,13 +131,17 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
     const predatesExclusion = inherited === 'noData' && (volume.size ?? 0) > emptyBytes + maxFirmwareBytes;
     const disks = disksIn(volume, saved);
     const newerVolumes = findNewerVolumes(volume, evidence);
+    // An unread backup from before a break is assumed to be of the same guest as the next one.
+    const isOfOther = relation === 'unproven' ? inherited === 'otherGuest' : content === 'otherGuest';
+    const verdict =
+      isOfOther || isOfTwin(volume, evidence)
+        ? 'otherGuest'
+        : (problem ?? content ?? (predatesExclusion ? presumed : inherited));
     return {
       volume,
       storage: listing.storage,
-      verdict:
-        content === 'otherGuest' || isOfTwin(volume, evidence)
-          ? 'otherGuest'
-          : (problem ?? content ?? (predatesExclusion ? presumed : inherited)),
+      verdict,
+      isUnproven: relation === 'unproven' && verdict === 'unknown',
       disks,
       newerVolumes,
       missingDisks: findMissingDisks(evidence.subject, disks, newerVolumes),
@@ -162,11 +171,10 @@ function disksIn({ diskKeys }: ListedBackup, saved: SavedContent | undefined): J
   return diskKeys?.map((key) => ({ key, volume: null, sizeBytes: null })) ?? null;
 }
 
-function findNewerVolumes({ ctime }: PveVolume, { newVolumes, subject }: BackupEvidence): string[] {
+function findNewerVolumes({ ctime }: PveVolume, { newVolumes, timeline }: BackupEvidence): string[] {
   if (newVolumes === undefined || ctime === null) return [];
   // A later restore has filled the volumes from a backup.
-  const originSeconds = typeof subject?.origin === 'object' ? subject.origin.at : 0;
-  const sinceSeconds = Math.max(ctime, originSeconds);
+  const sinceSeconds = Math.max(ctime, timeline === undefined ? 0 : periodAt(timeline).fromSeconds);
   return Object.entries(newVolumes).flatMap(([volume, atMs]) =>
     Math.floor(atMs / 1000) > sinceSeconds ? volume : [],
   );
@@ -210,13 +218,14 @@ function findDamage(
 function findSharedDamage(
   { volid }: PveVolume,
   checks: readonly TestedBackup[],
-  subject: BackupSubject | undefined,
+  evidence: BackupEvidence,
 ): BackupVerdict | null {
   const isShared = checks.some(
     (check) =>
       check.result === 'damaged' &&
       mayShareDamage(backupNameOf(volid), check, checks) &&
-      (subject === undefined || !isOfOtherGuest(parseSnapshotName(check.name)?.ctime ?? null, subject, null)),
+      relateToGuest({ atSeconds: parseSnapshotName(check.name)?.ctime ?? null, identity: null }, evidence) !==
+        'other',
   );
   return isShared ? 'doubtful' : null;
 }
@@ -236,27 +245,54 @@ function findKeyProblem(
   return storageKey === null && attempts.length > 0 ? 'needsKey' : 'unknown';
 }
 
-/** Judges whose backup it is, and whether it has any data. Returns `null` if there is no evidence. */
+/** Returns whose backup it is. Its identity comes from its inspection, or else from a survey. */
+function relateBackup(volume: PveVolume, evidence: BackupEvidence): Relation {
+  const { kind, saved, series, timeline, isPresumedOwn } = evidence;
+  if (kind === undefined || timeline === undefined) return 'unknown';
+  if ((backupKindOf(volume) ?? kind) !== kind) return 'other';
+  const content = saved?.get(volume.volid);
+  const surveyed = series?.length ? findSeries(series, volume) : undefined;
+  // A list has backups under a former VMID only if a survey has traced them to this guest.
+  const isRenumbered = (volume.vmid ?? timeline.vmid) !== timeline.vmid;
+  const presumed = isPresumedOwn === undefined ? undefined : isPresumedOwn ? 'presumed' : 'unlogged';
+  return relateToGuest(
+    {
+      atSeconds: volume.ctime,
+      identity: typeof content === 'object' ? content.identity : (surveyed?.identity ?? null),
+      origin: isRenumbered ? 'presumed' : presumed,
+      archive: periodAt(timeline).start?.source && findRestoredArchive(volume.volid)?.name,
+      ...(isRenumbered && { timeline: null }),
+    },
+    evidence,
+  );
+}
+
+/** Compares a guest that had the VMID with the one that has it now. Without a time, only the identity decides. */
+export function relateToGuest(
+  past: Partial<Omit<PastGuest, 'atSeconds'>> &
+    Pick<PastGuest, 'identity'> & { readonly atSeconds: number | null },
+  { timeline, subject, hasUnreadTasks }: BackupEvidence,
+): Relation {
+  if (timeline === undefined) return 'unknown';
+  return relateGuests(
+    { timeline, ...past, atSeconds: past.atSeconds ?? Number.MAX_SAFE_INTEGER },
+    { timeline, identity: subject?.identity ?? null, idChanges: subject?.idChanges, hasUnreadTasks },
+  );
+}
+
+/** Judges whether a backup is the guest's, and has any data. Returns `null` if there is no evidence. */
 function judgeContent(
   volume: PveVolume,
-  { kind, subject, saved: savedById, series }: BackupEvidence,
+  { kind, subject, saved: savedById }: BackupEvidence,
+  relation: Relation,
   hasInspectedNewer: boolean,
 ): BackupVerdict | null {
   if (kind === undefined) return null;
-  if ((backupKindOf(volume) ?? kind) !== kind) return 'otherGuest';
+  if (relation === 'other') return 'otherGuest';
+  if (relation === 'unproven') return 'unknown';
   const isConfigOnly = volume.format === 'pbs-vm' && (volume.size ?? minDiskBytes) < minDiskBytes;
   if (subject === undefined) return isConfigOnly ? 'unknown' : null;
   const saved = savedById?.get(volume.volid);
-  const match = typeof saved === 'object' ? compareWithSubject(saved.identity, subject) : null;
-  const surveyed = series?.length ? findSeries(series, volume) : undefined;
-  if (
-    isOfOtherGuest(
-      volume.ctime,
-      subject,
-      match ?? (surveyed ? compareWithSubject(surveyed.identity, subject) : null),
-    )
-  )
-    return 'otherGuest';
   const dataDisks = subject.disks.filter(({ role }) => role === 'data');
   // Today's settings are only a guess about the newest backup, until it has been inspected.
   const hasData =
@@ -265,39 +301,11 @@ function judgeContent(
       : !isConfigOnly && (hasInspectedNewer || dataDisks.some(({ isBackedUp }) => isBackedUp));
   if (dataDisks.length > 0 && !hasData) return 'noData';
   if (saved === 'unsupported') return 'usable';
-  return match === null || (match !== 'same' && subject.origin === 'unreadable') ? null : 'usable';
+  return relation === 'same' && typeof saved === 'object' ? 'usable' : null;
 }
 
 /** A later restore may have read the twin's backup, which the next survey finds out. */
-function isOfTwin(volume: PveVolume, { series, subject }: BackupEvidence): boolean {
+function isOfTwin(volume: PveVolume, { series, timeline }: BackupEvidence): boolean {
   if (!series?.length || findSeries(series, volume)?.isOfTwin !== true) return false;
-  return typeof subject?.origin !== 'object' || subject.origin.at <= (volume.ctime ?? 0);
-}
-
-/** Whether a guest that had this identity at a time, in epoch seconds, is the subject. */
-export function isSameGuest(identity: GuestIdentity, atSeconds: number, subject: BackupSubject): boolean {
-  return !isOfOtherGuest(atSeconds, subject, compareWithSubject(identity, subject));
-}
-
-function compareWithSubject(
-  saved: GuestIdentity,
-  { identity, formerIds = [] }: BackupSubject,
-): ReturnType<typeof compareIdentities> {
-  const match = compareIdentities(saved, identity);
-  const hadIds =
-    saved.createdAtSeconds === identity.createdAtSeconds &&
-    generatedIdsOf(saved).some((id) => formerIds.includes(id));
-  return match !== 'same' && hadIds ? 'plausible' : match;
-}
-
-function isOfOtherGuest(
-  ctime: number | null,
-  { identity, origin, isRenumbered }: BackupSubject,
-  match: ReturnType<typeof compareIdentities> | null,
-): boolean {
-  if (match === 'same' || match === 'different') return match === 'different';
-  const isBefore = (seconds: number | null): boolean => ctime !== null && seconds !== null && ctime < seconds;
-  const laterEvent = typeof origin === 'object' && isBefore(origin.at) ? origin.type : null;
-  if (match === 'similar') return laterEvent !== 'restore' || isRenumbered === true;
-  return laterEvent === 'create' || isBefore(identity.createdAtSeconds);
+  return timeline === undefined || periodAt(timeline).fromSeconds <= (volume.ctime ?? 0);
 }

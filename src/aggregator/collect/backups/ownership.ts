@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { exposedBackupsSchema } from '../../../contract/model/storage/exposedBackups.ts';
 import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
+import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 
 /** What is stored about the owners of a cluster's backups, because the task logs that prove it do not last. */
 
@@ -28,9 +29,9 @@ const seriesSchema = instanceSchema.extend({
 /** Consecutive backups of one guest under one VMID. */
 export type StraySeries = z.infer<typeof seriesSchema>;
 
-export const ownershipSchema = z.object({
+const ownershipSchema = z.object({
   restores: z.array(restoreSchema).catch([]),
-  /** The guests that were deleted on purpose, and left backups. */
+  /** The guests that version 0.8.0 saw deleted on purpose. The ledger of the VMIDs starts with them. */
   deleted: z.array(instanceSchema.extend({ atSeconds: z.number() })).catch([]),
   /** Only the backups that their VMID does not explain. */
   series: z.array(seriesSchema).catch([]),
@@ -39,3 +40,11 @@ export const ownershipSchema = z.object({
 export type Ownership = z.infer<typeof ownershipSchema>;
 
 export const noOwnership: Ownership = { restores: [], deleted: [], series: [], exposed: [] };
+
+/** Returns what the surveys of a cluster have stored. Rejects if the store fails. */
+export async function loadOwnership(
+  repository: BackupInventoryRepository,
+  cluster: string,
+): Promise<Ownership> {
+  return ownershipSchema.safeParse((await repository.load(`owners:${cluster}`))?.value).data ?? noOwnership;
+}

@@ -12,31 +12,43 @@ const diskSchema = z.object({
   sizeBytes: z.number().nullable(),
 });
 
-const subjectSchema = z.object({
-  identity: guestIdentitySchema,
-  formerIds: z.array(z.string()).readonly().optional(),
-  disks: z
-    .array(
-      diskSchema.extend({
-        volume: z.string(),
-        role: z.enum(['data', 'efi', 'tpm', 'cloudInit', 'cdrom', 'unused', 'memoryState']),
-        isBackedUp: z.boolean(),
-      }),
-    )
-    .readonly(),
-  origin: z.union([
-    z.object({ type: z.enum(['create', 'restore']), at: z.number() }),
-    z.enum(['notListed', 'unreadable']),
-  ]),
-});
+const ids = z.array(z.string()).readonly();
+
+const subjectSchema = z
+  .object({
+    identity: guestIdentitySchema,
+    idChanges: z
+      .array(
+        z.object({
+          before: ids,
+          after: ids.nullable(),
+          seenAtMs: z.number().optional(),
+          atMs: z.number().optional(),
+        }),
+      )
+      .readonly()
+      .optional(),
+    /** Saved instead of the changes before version 0.9.0. */
+    formerIds: ids.optional(),
+    disks: z
+      .array(
+        diskSchema.extend({
+          volume: z.string(),
+          role: z.enum(['data', 'efi', 'tpm', 'cloudInit', 'cdrom', 'unused', 'memoryState']),
+          isBackedUp: z.boolean(),
+        }),
+      )
+      .readonly(),
+  })
+  .transform(({ identity, disks, idChanges, formerIds = [] }) => ({
+    identity,
+    disks,
+    idChanges: idChanges ?? [{ before: formerIds, after: null }],
+  }));
 const contentSchema = z.union([
   z.object({ identity: guestIdentitySchema, disks: z.array(diskSchema).readonly() }),
   z.enum(['damaged', 'unreadable', 'unsupported']),
 ]);
-
-const restoreInPlaceSchema = z.object({ atMs: z.number(), backupAtMs: z.number() });
-/** A restore that brought back a guest under its own VMID, and the time of the backup that proves it. */
-export type RestoreInPlace = z.infer<typeof restoreInPlaceSchema>;
 
 export const savedInspectionsSchema = lenientRows(
   z.object({
@@ -48,7 +60,6 @@ export const savedInspectionsSchema = lenientRows(
     profileHash: z.string(),
     inspectedAtMs: z.number(),
     maxAgeMs: z.number(),
-    restoreInPlace: restoreInPlaceSchema.optional(),
   }),
 );
 export type SavedInspection = z.infer<typeof savedInspectionsSchema>[number];

@@ -1,10 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import {
-  type GuestIdentity,
-  generatedIdsOf,
-  haveSameIds,
-  isSameIdentity,
-} from '../../../pve/guestIdentity.ts';
+import { type GuestIdentity, generatedIdsOf } from '../../../pve/guestIdentity.ts';
+import type { IdChange } from '../vmids/relateGuests.ts';
 import { parseBackupName } from './backupListing.ts';
 import type { Ownership, RestoreRecord, StraySeries } from './ownership.ts';
 
@@ -14,11 +10,11 @@ const none: readonly StraySeries[] = [];
 export class SeriesIndex {
   readonly #byVmid: ReadonlyMap<number, readonly StraySeries[]>;
   readonly #byOwner: ReadonlyMap<number | undefined, readonly StraySeries[]>;
-  /** The last recorded restore to each VMID. */
-  readonly #restores: ReadonlyMap<number, RestoreRecord>;
+  /** The recorded restores to each VMID. */
+  readonly #restores: ReadonlyMap<number, readonly RestoreRecord[]>;
 
   constructor({ series, restores }: Pick<Ownership, 'series' | 'restores'>) {
-    this.#restores = new Map(restores.map((restore) => [restore.to.vmid, restore]));
+    this.#restores = groupBy(restores, ({ to }) => to.vmid);
     this.#byVmid = groupBy(series, ({ vmid }) => vmid);
     this.#byOwner = groupBy(series, ({ owner }) => owner?.vmid);
   }
@@ -43,26 +39,27 @@ export class SeriesIndex {
     return [...new Set(this.formerOf(vmid).map((series) => series.vmid))];
   }
 
-  /** Adds the IDs that a guest had before a restore gave it new ones, and whether that restore changed its VMID. */
-  withFormerIds<Subject extends { identity: GuestIdentity; formerIds?: readonly string[] }>(
+  /** Adds the new IDs that restores have given a guest, also under its former VMIDs. */
+  withRestoredIds<Subject extends { readonly idChanges: readonly IdChange[] }>(
     vmid: number,
     subject: Subject,
   ): Subject {
-    const ids = this.#byOwner
-      .get(vmid)
-      ?.flatMap(({ owner, identity }) =>
-        owner && isSameIdentity(owner.identity, subject.identity) ? generatedIdsOf(identity) : [],
-      );
-    const restore = this.#restores.get(vmid);
-    const isRenumbered =
-      restore && restore.from.vmid !== vmid && haveSameIds(restore.to.identity, subject.identity);
-    if (ids === undefined && !isRenumbered) return subject;
-    return {
-      ...subject,
-      formerIds: [...(subject.formerIds ?? []), ...(ids ?? [])],
-      ...(isRenumbered && { isRenumbered }),
-    };
+    if (!this.#byOwner.has(vmid) && !this.#restores.has(vmid)) return subject;
+    const vmids = new Set([vmid]);
+    const links = (this.#byOwner.get(vmid) ?? []).flatMap(({ identity, owner }) =>
+      owner ? toLink(identity, owner.identity) : [],
+    );
+    for (const each of vmids)
+      for (const { from, to } of this.#restores.get(each) ?? []) {
+        vmids.add(from.vmid);
+        links.push(toLink(from.identity, to.identity));
+      }
+    return { ...subject, idChanges: [...subject.idChanges, ...links] };
   }
+}
+
+function toLink(before: GuestIdentity, after: GuestIdentity): IdChange {
+  return { before: generatedIdsOf(before), after: generatedIdsOf(after) };
 }
 
 /** Returns the series that a backup is part of. */

@@ -3,18 +3,12 @@ import { originalsIn, type RecoveredGuest } from '../../store/repositories/recov
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
+import type { IdChange } from '../vmids/relateGuests.ts';
+import type { LedgerStore } from '../vmids/vmidRecorder.ts';
 import { loadVanished, type VanishedGuest } from './backupInventory.ts';
-import { noOwnership, type Ownership, ownershipSchema } from './ownership.ts';
+import { ledgerStoreOf } from './ledgerStore.ts';
+import { loadOwnership, type Ownership } from './ownership.ts';
 import { type SavedInspection, savedInspectionsSchema } from './savedInspections.ts';
-
-/** A recorded change of a guest's MAC addresses or UUID. The IDs are in lowercase. */
-export interface IdChange {
-  readonly before: readonly string[];
-  /** `null` for the last stored settings, which lead to whatever the guest has now. */
-  readonly after: readonly string[] | null;
-  /** When the guest still had the old IDs. */
-  readonly seenAtMs: number;
-}
 
 /** The earliest time at which each of a guest's newer volumes can have been created, in epoch milliseconds. */
 export type NewVolumes = TrackedSettings['newVolumes'];
@@ -25,6 +19,7 @@ export interface StoredEvidence {
   originals?(): Promise<RecoveredGuest[]>;
   /** The guests that have vanished, and are neither back nor marked as not needed. */
   lostGuests?(): Promise<VanishedGuest[]>;
+  readonly ledger?: LedgerStore;
   ownership?(): Promise<Ownership>;
   saveOwnership?(ownership: Ownership, nowMs: number): Promise<void>;
   lastTests(): Promise<StoredRestoreTest[]>;
@@ -58,9 +53,8 @@ export function storedEvidenceOf(
       (await loadVanished(backupInventories, cluster)).guests.filter(
         ({ loss }) => loss !== 'closed' && loss !== 'dismissed',
       ),
-    ownership: async () =>
-      ownershipSchema.safeParse((await backupInventories.load(`owners:${cluster}`))?.value).data ??
-      noOwnership,
+    ledger: ledgerStoreOf(backupInventories, cluster),
+    ownership: () => loadOwnership(backupInventories, cluster),
     saveOwnership: (ownership, nowMs) =>
       backupInventories.save(`owners:${cluster}`, nowMs, JSON.stringify(ownership)),
     lastTests: () => restoreTests.list(cluster),
@@ -86,6 +80,7 @@ export function storedEvidenceOf(
           before: settings?.flatMap(({ key, before }) => idsIn(key, before)) ?? [],
           after: settings?.flatMap(({ key, after }) => idsIn(key, after)) ?? [],
           seenAtMs: afterMs ?? atMs,
+          atMs,
         })),
       ];
     },

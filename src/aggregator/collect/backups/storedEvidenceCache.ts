@@ -4,14 +4,16 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { RestoreTest } from '../../../contract/model/storage/restoreTest.ts';
+import { findRestoredArchive } from '../../../pve/restoreLog.ts';
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
+import type { IdChange } from '../vmids/relateGuests.ts';
 import type { BackupListing } from './backupListing.ts';
 import { changedRows } from './changedRows.ts';
-import { type BackupEvidence, isSameGuest } from './judgeBackups.ts';
+import { type BackupEvidence, relateToGuest } from './judgeBackups.ts';
 import { noOwnership, type Ownership } from './ownership.ts';
 import type { SavedInspection } from './savedInspections.ts';
 import { SeriesIndex } from './seriesIndex.ts';
-import type { IdChange, NewVolumes, StoredEvidence } from './storedEvidence.ts';
+import type { NewVolumes, StoredEvidence } from './storedEvidence.ts';
 import { findClearingVerifications } from './testedBackups.ts';
 
 /** The backups matter most in an outage, so a failing store must not delay them for longer. */
@@ -90,19 +92,35 @@ export class StoredEvidenceCache {
   /** Returns a guest's last test, unless it was of an earlier guest with its VMID. The name decides only if nothing else is known. */
   lastTestOf(
     { vmid, name }: Pick<Guest, 'vmid' | 'name'>,
-    { subject, saved }: BackupEvidence,
+    evidence: BackupEvidence,
   ): RestoreTest | undefined {
     const [stored] = [vmid, ...this.#series.formerVmidsOf(vmid)].flatMap(
       (each) => this.#lastTests.get(each) ?? [],
     );
     if (stored === undefined) return undefined;
     const { identity: storedIdentity, ...test } = stored;
-    const content = saved?.get(test.backup);
+    const content = evidence.saved?.get(test.backup);
     const identity = typeof content === 'object' ? content.identity : storedIdentity;
+    const tested = this.#options
+      .listingsOf(vmid)
+      .flatMap(({ volumes }) => volumes)
+      .find(({ volid }) => volid === test.backup);
+    const isRenumbered = this.#lastTests.get(vmid) !== stored;
+    const relation = relateToGuest(
+      {
+        identity: identity ?? null,
+        // A lost guest's backup can be tested after another guest has taken its VMID.
+        atSeconds: tested?.ctime ?? test.endedAtMs / 1000,
+        origin: 'presumed',
+        archive: findRestoredArchive(test.backup)?.name,
+        ...(isRenumbered && { timeline: null }),
+      },
+      evidence,
+    );
     const isOwn =
-      identity === undefined || subject === undefined
+      relation === 'unknown'
         ? name === null || test.name === null || name === test.name
-        : isSameGuest(identity, test.endedAtMs / 1000, subject);
+        : relation === 'same';
     return isOwn ? test : undefined;
   }
 

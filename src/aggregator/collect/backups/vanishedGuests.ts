@@ -2,76 +2,73 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { dayMs } from '../../../base/units.ts';
 import { ownName } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
-import { compareIdentities } from '../../../pve/guestIdentity.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
 import { attempts, replacesGuest } from '../tasks/lifecycleTasks.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask } from '../tasks/taskTypes.ts';
-import type { SavedCluster, SavedGuest, VanishedGuest } from './backupInventory.ts';
+import { type Relation, relateGuests } from '../vmids/relateGuests.ts';
+import { isArrival } from '../vmids/vmidLedger.ts';
+import { periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
+import { lastIdentityOf, type SavedCluster, type SavedGuest, type VanishedGuest } from './backupInventory.ts';
 import type { BackupReader } from './backupReader.ts';
-import type { RegisteredGuest } from './guestRegistry.ts';
 
 /** Compares a cluster's saved guests with its list and its tasks, without sending a request. */
 
 /** Allows for a node whose clock is slightly behind. */
 const migrationMarginMs = 30_000;
 
+/** Compares a saved row with a listed guest, which may have another VMID. */
+export function relateRow(
+  reader: BackupReader,
+  row: SavedGuest & Pick<VanishedGuest, 'lastSeenMs' | 'loss'>,
+  { vmid, identity }: { readonly vmid: number; readonly identity: GuestIdentity | null },
+): Relation {
+  const timeline = reader.vmids.timelineOf(row.vmid);
+  const atSeconds = toNodeSeconds(timeline, row.lastSeenMs);
+  // The timeline lacks what happened before it began, or while the token could not see all guests.
+  const mayLackEnd =
+    periodAt(timeline, atSeconds).end === null &&
+    (row.loss === 'confirmed' || (timeline.knownSinceSeconds ?? Number.POSITIVE_INFINITY) > atSeconds);
+  const { idChanges } = reader.stored.series.withRestoredIds(vmid, { idChanges: [] });
+  return relateGuests(
+    { timeline, atSeconds, identity: lastIdentityOf(row), origin: mayLackEnd ? 'presumed' : 'own' },
+    { timeline: reader.vmids.timelineOf(vmid), identity, idChanges },
+  );
+}
+
 /** Whether a listed guest is the saved guest with its VMID. Its name decides only until its configuration has been read. */
-export function matchesSavedRow(guest: Guest, row: SavedGuest, profile?: GuestProfile): boolean {
-  if (
-    row.kind === guest.kind &&
-    profile !== undefined &&
-    row.profile != null &&
-    (profile !== row.profile || guest.name !== row.name)
-  )
-    return compareIdentities(lastIdentityOf(row), lastIdentityOf({ ...guest, profile })) !== 'different';
+export function matchesSavedRow(
+  reader: BackupReader,
+  guest: Guest,
+  row: SavedGuest,
+  savedAtMs: number,
+): boolean {
+  const { vmid, kind } = guest;
+  if (row.kind !== kind) return false;
+  const { lastSeenMs = savedAtMs } = row;
+  const profile = row.profile == null ? undefined : reader.profiles.currentOf(guest);
+  const isUnchanged = profile === undefined || (profile === row.profile && guest.name === row.name);
+  const timeline = reader.vmids.timelineOf(vmid);
+  if (!isUnchanged || periodAt(timeline).fromSeconds >= toNodeSeconds(timeline, lastSeenMs)) {
+    const identity = profile === undefined ? null : lastIdentityOf({ ...guest, profile });
+    const relation = relateRow(reader, { ...row, lastSeenMs }, { vmid, identity });
+    if (identity !== null || relation === 'other' || relation === 'unproven') return relation === 'same';
+  }
   const name = ownName(guest);
   // Proxmox lists no name for a guest on an offline node, and a placeholder just after a restore.
-  return row.kind === guest.kind && (name === null || name === (ownName(row) ?? name));
-}
-
-/** Whether a guest's configuration is still a placeholder. A failed creation removes it without a deletion task. */
-export function isBeingCreated({ lock }: Guest): boolean {
-  return lock === 'create' || lock === 'clone';
-}
-
-/** Returns the identity in a guest's saved row. */
-export function lastIdentityOf({
-  vmid,
-  name,
-  profile,
-}: Pick<SavedGuest, 'vmid' | 'name' | 'profile'>): GuestIdentity {
-  return {
-    name: ownName({ vmid, name }),
-    uuid: profile?.uuid ?? null,
-    createdAtSeconds: profile?.createdAtMs == null ? null : profile.createdAtMs / 1000,
-    macs: profile?.networks.flatMap(({ mac }) => mac ?? []) ?? [],
-  };
-}
-
-/** Returns the tasks that have started to create or restore a guest with this VMID since a time, newest first. */
-export function creationsSince(reader: BackupReader, vmid: number, sinceMs: number): ClusterTask[] {
-  return reader.tasks.index
-    .of(vmid)
-    .filter((task) => attempts(task, 'create', 'restore') && task.startMs - offsetOf(reader, task) > sinceMs);
-}
-
-/** Returns how the guest that has a VMID got it, with the time on the aggregator's clock. */
-export function originOf(reader: BackupReader, vmid: number): RegisteredGuest['origin'] {
-  const [task] = creationsSince(reader, vmid, 0);
-  if (task === undefined) return null;
-  return {
-    isRestore: attempts(task, 'restore'),
-    atSeconds: (task.startMs - offsetOf(reader, task)) / 1000,
-  };
+  return name === null || name === (ownName(row) ?? name);
 }
 
 /** Whether a task has deleted the guest that had this VMID at a time, or has moved it to another cluster. */
 export function wasRemoved(reader: BackupReader, vmid: number, lastSeenMs: number): boolean {
-  const successor = creationsSince(reader, vmid, lastSeenMs).at(-1);
-  const all = reader.tasks.index.of(vmid);
-  const tasks = successor === undefined ? all : all.slice(all.indexOf(successor) + 1);
+  const timeline = reader.vmids.timelineOf(vmid);
+  const seenSeconds = toNodeSeconds(timeline, lastSeenMs);
+  if (periodAt(timeline, seenSeconds).end?.type === 'deleted') return true;
+  const successor = timeline.periods.find(
+    ({ start, fromSeconds }) => isArrival(start?.type) && fromSeconds >= seenSeconds,
+  );
+  const untilMs = (successor?.fromSeconds ?? Number.POSITIVE_INFINITY) * 1000;
+  const tasks = reader.tasks.index.of(vmid).filter(({ startMs }) => startMs < untilMs);
   const endedAfter = (task: ClusterTask, timeMs: number): boolean =>
     task.endMs === null || task.endMs - offsetOf(reader, task) >= timeMs;
   const [last] = tasks;
@@ -91,10 +88,12 @@ export function findMissing(reader: BackupReader, { guests, readAtMs }: SavedClu
   return [...guests.values()].filter((row) => {
     const guest = listed.get(row.vmid);
     const { lastSeenMs = readAtMs } = row;
+    const timeline = reader.vmids.timelineOf(row.vmid);
+    // A guest that has been restored since still shows that its node has lost many at once.
     const isUnchanged =
       guest !== undefined &&
-      matchesSavedRow(guest, row, reader.profiles.currentOf(guest)) &&
-      creationsSince(reader, row.vmid, lastSeenMs).length === 0;
+      periodAt(timeline).fromSeconds < toNodeSeconds(timeline, lastSeenMs) &&
+      matchesSavedRow(reader, guest, row, readAtMs);
     return !isUnchanged && !wasRemoved(reader, row.vmid, lastSeenMs);
   });
 }

@@ -140,7 +140,7 @@ export class FleetBackupReader implements Disposable {
       )),
     ].sort((a, b) => a.vmid - b.vmid);
     for (const guest of guests) {
-      const evidence = inspector.evidenceOf({ vmid: guest.vmid, kind: guest.kind ?? 'unknown' });
+      const evidence = inspector.evidenceOf({ ...guest, kind: guest.kind ?? 'unknown' });
       const lastTest = stored.lastTestOf(guest, evidence);
       if (lastTest !== undefined) guest.lastTest = lastTest;
     }
@@ -198,15 +198,15 @@ export class FleetBackupReader implements Disposable {
     return (this.#collector.records(key)?.guests ?? []).map((guest) => {
       const { vmid } = guest;
       const snapshots = readers?.details.get(vmid)?.snapshots;
-      const profile = readers?.tracker.profiles.get(vmid) ?? savedRowOf(guest, saved)?.profile;
+      const current = readers?.tracker.profiles.get(vmid);
+      const row =
+        current === undefined && readers ? savedRowOf(readers.tracker.reader, guest, saved) : undefined;
+      const profile = current ?? row?.profile;
       return {
         vmid,
         profile,
         snapshots: typeof snapshots === 'object' ? snapshots : null,
-        excludedDisks:
-          excludedDisksOf(readers?.tracker.profiles.get(vmid)) ??
-          savedRowOf(guest, saved)?.excludedDisks ??
-          null,
+        excludedDisks: excludedDisksOf(current) ?? row?.excludedDisks ?? null,
       };
     });
   }

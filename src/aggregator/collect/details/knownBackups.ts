@@ -3,7 +3,6 @@ import { internJson } from '../../../base/interner.ts';
 import { ownName } from '../../../contract/guestName.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
-import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import type { SiteGuest } from '../../../domain/hardware/siteEvidence.ts';
@@ -11,15 +10,16 @@ import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import type { BackupServers } from '../backupServers/backupServers.ts';
 import type { BackupInventory, SavedCluster, SavedGuest } from '../backups/backupInventory.ts';
 import { backupMessages } from '../backups/backupMessages.ts';
+import type { BackupReader } from '../backups/backupReader.ts';
 import type { BackupRecord } from '../backups/backupRecord.ts';
 import type { ClusterBackups } from '../backups/backupRecords.ts';
 import type { BackupTracker } from '../backups/backupTracker.ts';
 import { excludedDisksOf } from '../backups/guestProfiles.ts';
 import { listGuestSetups, withSavedSetup } from '../backups/guestSetups.ts';
 import { withSavedCopies } from '../backups/savedCopies.ts';
-import { creationsSince, findVanished, isBeingCreated, matchesSavedRow } from '../backups/vanishedGuests.ts';
+import { findVanished, matchesSavedRow } from '../backups/vanishedGuests.ts';
 import type { StorageMaps } from '../hardware/storageMaps.ts';
-import { attempts } from '../tasks/lifecycleTasks.ts';
+import { isBeingCreated } from '../tasks/lifecycleTasks.ts';
 
 /** Completes the guests' backup records with what was last known about them, and keeps the result saved. */
 
@@ -69,6 +69,7 @@ export async function updateKnownBackups(
   const { records } = tracker.reader;
   const problem = clusterProblem(records);
   const readAtMs = records.clusters[0]?.sections.resources.readAtMs ?? null;
+  const areTimelinesCurrent = tracker.reader.vmids.isCurrent;
   const guests = identifyGuests(tracker, saved, readAtMs ?? 0);
   const unlisted = unlistedVmids(records.clusters[0]);
   const vanished = saved && readAtMs !== null ? findVanished(tracker.reader, saved) : [];
@@ -90,7 +91,8 @@ export async function updateKnownBackups(
   const storages = sources.servers.storagesOf(key);
   const hardware = maps.evidenceOf(key);
   const isCurrent = problem === null && readAtMs !== null && isWhole && backups.inputs.jobs.isComplete;
-  if (isCurrent && isKept && storages && hardware && saved !== undefined) {
+  // After a reinstallation, a new guest can look like the saved one until the timelines show the break.
+  if (isCurrent && areTimelinesCurrent && isKept && storages && hardware && saved !== undefined) {
     const unfinished = new Set(
       guests.flatMap(({ guest, before }) => (isBeingCreated(guest) && !before ? guest : [])),
     );
@@ -130,12 +132,12 @@ export function clusterProblem({ clusters: [cluster] }: FleetRecords): string | 
 
 /** Returns a guest's saved row, unless it is that of another guest with the same VMID. */
 export function savedRowOf(
+  reader: BackupReader,
   guest: Guest,
   saved: SavedCluster | null | undefined,
-  profile?: GuestProfile,
 ): SavedGuest | undefined {
   const row = saved?.guests.get(guest.vmid);
-  return row !== undefined && matchesSavedRow(guest, row, profile) ? row : undefined;
+  return saved && row && matchesSavedRow(reader, guest, row, saved.readAtMs) ? row : undefined;
 }
 
 interface IdentifiedGuest {
@@ -154,8 +156,7 @@ function identifyGuests(
   const setups = listGuestSetups(reader);
   return reader.records.guests.map((guest) => {
     const { vmid, kind, node } = guest;
-    const isNew = attempts(creationsSince(reader, vmid, saved?.readAtMs ?? 0)[0], 'create');
-    const before = isNew ? undefined : savedRowOf(guest, saved, profiles.currentOf(guest));
+    const before = savedRowOf(reader, guest, saved);
     const setup = withSavedSetup(setups.get(vmid), before?.setup, readAtMs);
     const identity = {
       vmid,

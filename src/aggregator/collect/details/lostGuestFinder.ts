@@ -8,27 +8,17 @@ import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
-import {
-  type GuestIdentity,
-  haveSameIds,
-  isSameIdentity,
-  toGuestIdentity,
-} from '../../../pve/guestIdentity.ts';
+import { type GuestIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
-import { hasKnownBackup, type VanishedGuest } from '../backups/backupInventory.ts';
+import { hasKnownBackup, lastIdentityOf, type VanishedGuest } from '../backups/backupInventory.ts';
 import type { BackupReader } from '../backups/backupReader.ts';
-import { isCreatedAfter } from '../backups/guestRegistry.ts';
-import {
-  creationsSince,
-  findMissing,
-  findVanished,
-  isBeingCreated,
-  lastIdentityOf,
-  originOf,
-} from '../backups/vanishedGuests.ts';
+import { findMissing, findVanished } from '../backups/vanishedGuests.ts';
 import type { LossResult } from '../guests/lostGuestSubject.ts';
 import { onlineNodesOf } from '../model/onlineNodes.ts';
-import { attempts } from '../tasks/lifecycleTasks.ts';
+import { attempts, isBeingCreated } from '../tasks/lifecycleTasks.ts';
+import { isOriginalIn } from '../vmids/recoveredGuests.ts';
+import { relateGuests } from '../vmids/relateGuests.ts';
+import { periodAt, restoreOf, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 import { judgeLoss, type LossEvidence } from './judgeLoss.ts';
 import { type KnownBackupSources, updateKnownBackups } from './knownBackups.ts';
 
@@ -60,6 +50,7 @@ export class LostGuestFinder {
     const reader = sources.getTracker(key)?.reader;
     const saved = await inventory.load(key, storeTimeoutMs);
     if (reader === undefined || saved === undefined) return null;
+    await reader.vmids.update();
     const readTasks = createTaskReader(reader);
     if (saved !== null) {
       const [cluster] = reader.records.clusters;
@@ -81,19 +72,6 @@ export class LostGuestFinder {
       readTasks,
       candidatesFor: indexCandidates(reader, Math.min(...open.map(({ lastSeenMs }) => lastSeenMs))),
       identityOf: this.#createIdentityReader(key, reader, get),
-      twinsOf: (row) =>
-        guests.filter(
-          (other) =>
-            other.vmid !== row.vmid &&
-            other.lastSeenMs === row.lastSeenMs &&
-            haveSameIds(lastIdentityOf(other), lastIdentityOf(row)),
-        ),
-      sharesName: (row) =>
-        ownName(row) !== null &&
-        guests.some(
-          ({ vmid, kind, name, lastSeenMs }) =>
-            vmid !== row.vmid && kind === row.kind && name === row.name && lastSeenMs === row.lastSeenMs,
-        ),
       isRecovered: await this.#readRecovered(key),
     };
     const changes = new Map<VanishedGuest, VanishedGuest['loss'] | null>();
@@ -139,8 +117,7 @@ export class LostGuestFinder {
       return toGuestIdentity(parseGuestConfig(config));
     };
     return async (guest) => {
-      const [creation] = creationsSince(reader, guest.vmid, 0);
-      const version = `${guest.vmid} ${guest.name} ${creation?.upid} ${creation?.status}`;
+      const version = `${guest.vmid} ${guest.name} ${periodAt(reader.vmids.timelineOf(guest.vmid)).fromSeconds}`;
       if (unreadable.has(version)) return null;
       const identity = used.get(version) ?? known?.get(version) ?? (await read(guest));
       if (identity === null) unreadable.add(version);
@@ -176,30 +153,34 @@ export class LostGuestFinder {
         (byVmid.get(row.vmid) ?? []).some(
           (copy) =>
             (copy.recovery.createdAtMs >= row.lastSeenMs || replaced.has(copy)) &&
-            isSameIdentity(copy.originalIdentity, identity),
+            isOriginalIn(copy, { identity }),
         ) ||
         identity.macs
           .flatMap((mac) => byMac.get(mac) ?? [])
-          .some(
-            (copy) =>
+          .some((copy) => {
+            const timeline = copy.reader.vmids.timelineOf(copy.row.vmid);
+            const past = { timeline: null, atSeconds: toNodeSeconds(timeline, row.lastSeenMs), identity };
+            return (
               copy.readAtMs > row.lastSeenMs &&
-              isSameIdentity(lastIdentityOf(copy.row), identity) &&
-              !isCreatedAfter(originOf(copy.reader, copy.row.vmid), row.lastSeenMs / 1000),
-          )
+              relateGuests(past, { timeline, identity: lastIdentityOf(copy.row) }) === 'same'
+            );
+          })
       );
     };
   }
 }
 
 /** Reads all online nodes once, because a guest may have migrated before its deletion. */
-function createTaskReader({ tasks, records }: BackupReader): LossEvidence['readTasks'] {
+function createTaskReader({ tasks, records, vmids }: BackupReader): LossEvidence['readTasks'] {
   const online = [...onlineNodesOf(records)];
   let reads: Promise<unknown[]> | undefined;
   return async (node) => {
     const isOffline = records.nodes.some(({ name }) => name === node && !online.includes(name));
     if (isOffline || online.length === 0 || !online.every((name) => tasks.canSee(name))) return false;
     reads ??= Promise.all(online.map((name) => orNull(tasks.readNow(name))));
-    return !(await reads).includes(null);
+    const isRead = !(await reads).includes(null);
+    await vmids.update();
+    return isRead && vmids.isCurrent;
   };
 }
 
@@ -207,7 +188,10 @@ function indexCandidates(reader: BackupReader, sinceMs: number): LossEvidence['c
   const { guests } = reader.records;
   const byVmid = groupBy(guests, ({ vmid }) => vmid);
   const byName = groupBy(guests, ownName);
-  const restored = guests.filter(({ vmid }) => attempts(creationsSince(reader, vmid, sinceMs)[0], 'restore'));
+  const restored = guests.filter(({ vmid }) => {
+    const timeline = reader.vmids.timelineOf(vmid);
+    return (restoreOf(periodAt(timeline))?.atSeconds ?? 0) >= toNodeSeconds(timeline, sinceMs);
+  });
   // A guest is listed without its name for the first seconds.
   const others = [...restored, ...guests.filter(({ name }) => name === null)];
   return (row) => [...(byVmid.get(row.vmid) ?? []), ...(byName.get(ownName(row)) ?? []), ...others];

@@ -1,10 +1,11 @@
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { isDisconnected, parseGuestConfig } from '../../../pve/guestConfig.ts';
-import { isSameIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
+import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
+import { isOriginalIn } from '../vmids/recoveredGuests.ts';
 import type { FleetIdentities } from './fleetIdentities.ts';
 
 const intervalMs = 30_000;
@@ -128,12 +129,12 @@ export class OriginalCheck implements BackgroundCheck {
   async #read(key: string): Promise<Settings | null> {
     const [guest, original] = this.#suspects.get(key) ?? [];
     if (guest?.node == null || original === undefined) return null;
-    const { kind, vmid, originalIdentity } = original;
+    const { kind, vmid } = original;
     const config = parseGuestConfig(
       await pveApi.guestConfig.read(this.#options.get, { node: guest.node, kind, vmid }),
     );
     if (config.digest === null) return null;
-    if (isDisconnected(config.nics) || !isSameIdentity(originalIdentity, toGuestIdentity(config)))
+    if (isDisconnected(config.nics) || !isOriginalIn(original, { identity: toGuestIdentity(config) }))
       return 'harmless';
     return config.values.onboot === '1' ? 'startsAtBoot' : 'staysOff';
   }

@@ -1,10 +1,11 @@
+import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { hasTaskSucceeded } from './taskTypes.ts';
 
 /**
  * Decides what a task says about which guest has a VMID.
  *
- * A clone's task has the VMID of its source, so a clone takes its own VMID without a task. A restore is a `restore`
- * task whether or not it overwrites a guest.
+ * A clone's task has the VMID of its source, and only its log can name the new one. A restore is a `restore` task
+ * whether or not it overwrites a guest.
  */
 
 /** A task of any list. It has no status while it is running. */
@@ -46,4 +47,25 @@ export function hasCompleted(task: Task | undefined, ...actions: LifecycleAction
 /** Whether a task has put another guest, or none, under its VMID, or is doing so. */
 export function replacesGuest(task: Task): boolean {
   return attempts(task, 'create', 'restore', 'destroy') && (task.status === null || hasTaskSucceeded(task));
+}
+
+/** A migration from another cluster arrives through a tunnel. Like a restore, it brings a guest that existed before. */
+const tunnelTypes = ['qmtunnel', 'vzmtunnel'];
+
+/** Returns how a task has changed which guest has a VMID, or is doing so. A guest exists until its deletion has succeeded. */
+export function lifecycleOf(
+  task: Task,
+):
+  | { readonly action: LifecycleAction; readonly kind: 'qemu' | 'lxc'; readonly isMigration: boolean }
+  | undefined {
+  const isMigration = tunnelTypes.includes(task.type);
+  const action = isMigration ? 'restore' : actionsByType.get(task.type);
+  if (action === undefined || !(hasTaskSucceeded(task) || (task.status === null && action !== 'destroy')))
+    return undefined;
+  return { action, kind: task.type.startsWith('qm') ? 'qemu' : 'lxc', isMigration };
+}
+
+/** Whether a guest's configuration is still a placeholder. A failed creation removes it without a deletion task. */
+export function isBeingCreated({ lock }: Pick<Guest, 'lock'>): boolean {
+  return lock === 'create' || lock === 'clone';
 }

@@ -26,6 +26,15 @@ interface Coverage {
   readonly untilMs: number;
 }
 
+/** When a node's own list was read, and how far back it reaches. A time is `null` without any task. */
+interface NodeList {
+  readonly readAtMs: number;
+  /** The start of the oldest task in the last read, which covers at least the day before the previous one. */
+  readonly oldestTaskMs: number | null;
+  /** The same for all reads. */
+  readonly firstTaskMs: number | null;
+}
+
 /** The result of reading a node's own task list. */
 export interface NodeTasksEvent {
   readonly tasks: readonly ClusterTask[];
@@ -56,7 +65,7 @@ export class TaskHistory {
   readonly onDidReadNode = this.#nodeRead.event;
   readonly #options: CheckOptions;
   readonly #access: Pick<AccessSubject, 'areTasksHidden' | 'mayHave'>;
-  readonly #nodeLists: KeyedPoller<{ readonly readAtMs: number }>;
+  readonly #nodeLists: KeyedPoller<NodeList>;
   readonly #coverage = new Map<string | null, Coverage>();
   #nodeReadCount = 0;
   #listReadAtMs = 0;
@@ -87,7 +96,7 @@ export class TaskHistory {
   }
 
   /** Returns when a node's own list was read, or why that failed. `undefined` until the first read has ended. */
-  resultOf(node: string): KeyReadResult<{ readonly readAtMs: number }> | undefined {
+  resultOf(node: string): KeyReadResult<NodeList> | undefined {
     return this.#nodeLists.resultOf(node);
   }
 
@@ -144,6 +153,8 @@ export class TaskHistory {
   /** Reads a node's list now, and returns its tasks that belong to no guest. Rejects with `HttpFailure`. */
   async readNow(node: string): Promise<readonly ClusterTask[]> {
     await this.#readNode(node);
+    // The node responds again, so its next regular read need not wait.
+    if (this.resultOf(node)?.error != null) this.#nodeLists.invalidate(node);
     return this.index.of(node);
   }
 
@@ -163,7 +174,7 @@ export class TaskHistory {
     if (hasGap && known !== undefined) this.#nodeLists.invalidate(node);
   }
 
-  async #readNode(node: string): Promise<{ readonly readAtMs: number }> {
+  async #readNode(node: string): Promise<NodeList> {
     const { get, clock } = this.#options;
     const running = this.index.on(node).filter(({ endMs }) => endMs === null);
     const previousMs = this.#nodeLists.value(node)?.readAtMs ?? 0;
@@ -178,7 +189,8 @@ export class TaskHistory {
     const listed = periodOf(tasks);
     this.#coverage.set(node, rows.length < nodeListLimit ? { ...listed, sinceMs: 0 } : listed);
     this.#nodeRead.fire({ tasks, vanished });
-    return { readAtMs };
+    const oldestTaskMs = tasks.length === 0 ? null : Math.min(...tasks.map(({ startMs }) => startMs));
+    return { readAtMs, oldestTaskMs, firstTaskMs: this.#nodeLists.value(node)?.firstTaskMs ?? oldestTaskMs };
   }
 
   #recordError(error: FleetError | null): void {

@@ -153,7 +153,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   nodeConfig: { plain: 'wakeonlan' },
   nodeTime: { plain: 'time localtime', timeZone: 'timezone' },
   nodeLoad: { plain: 'time cpu iowait swapused arcsize memused memtotal netin netout' },
-  certificates: { plain: 'filename fingerprint notafter' },
+  certificates: { plain: 'filename fingerprint notbefore notafter' },
   network: {
     plain: `iface type active autostart method method# cidr cidr# gateway gateway# vlanaware bridge_ports slaves ovs_ports
       ovs_bonds vlan-raw-device bond_mode vlan-id ovs_tag bridge_vlan_aware mtu`,

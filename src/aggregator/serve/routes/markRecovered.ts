@@ -3,12 +3,12 @@ import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { DataLoss } from '../../../contract/model/storage/dataLoss.ts';
-import { isSameIdentity } from '../../../pve/guestIdentity.ts';
 import { copyOf } from '../../changes/guards/duplicates/copyReader.ts';
 import { guestRecoveryMessages as messages } from '../../changes/recovery/guestRecoveryMessages.ts';
-import { lastIdentityOf } from '../../collect/backups/vanishedGuests.ts';
+import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { BackupSources } from '../../collect/details/fleetBackups.ts';
+import { isCopyIn, isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
 
 /** The list must also be available while the store is not. */
@@ -39,7 +39,7 @@ export async function markRecovered(
     if (
       row === undefined ||
       row.kind !== guest.kind ||
-      !isSameIdentity(row.originalIdentity, lastIdentityOf(guest))
+      !isOriginalIn(row, { identity: lastIdentityOf(guest) })
     )
       return guest;
     const { cluster, vmid, kind } = copyOf(row);
@@ -50,7 +50,7 @@ export async function markRecovered(
         (copy) =>
           copy.vmid === vmid &&
           copy.kind === kind &&
-          isSameIdentity(row.identity, lastIdentityOf(saved ?? copy)),
+          isCopyIn(row, { identity: lastIdentityOf(saved ?? copy) }),
       );
     if (!exists || !canAccessCluster(caller, cluster)) return guest;
     const text = messages.recoveredAs({ guest: guestLabel({ kind, vmid }), cluster });

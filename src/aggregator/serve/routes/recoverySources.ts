@@ -7,6 +7,7 @@ import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
+import { VmidTimelines } from '../../collect/vmids/vmidTimeline.ts';
 
 interface Options extends Pick<BackupSources, 'maps' | 'getTracker'> {
   readonly addressIndex: FleetAddressIndex;
@@ -46,11 +47,13 @@ export function createRecoverySources({
       maps.recordAddresses(cluster, addresses?.guests ?? []);
       const report = await backups.report(cluster, {});
       const vanished = await inventory.loadVanished(cluster);
+      const stored = getTracker(cluster)?.reader.stored;
       return {
         guests: report?.guests ?? [],
         vanished: vanished.guests,
         formerNodes: vanished.nodes,
-        series: getTracker(cluster)?.reader.stored.series ?? null,
+        series: stored?.series ?? null,
+        timelines: new VmidTimelines(await stored?.source?.ledger?.load()),
         storages: [...(report?.cluster.storages ?? []), ...vanished.storages],
         map: report?.map ?? null,
         hasAllGuests: report?.hasAllGuests === true,

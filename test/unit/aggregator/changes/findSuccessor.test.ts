@@ -24,13 +24,13 @@ describe('the search for the successor of a deleted guest in another cluster', (
 
   /** VM 300 was created at second 50, backed up at 100, and deleted at 200. */
   async function search({ tasks = [], ownTasks = [], hasShortLog, ...guests }: Evidence) {
-    const own = historyOf([
+    const own = await historyOf([
       task('qmcreate', 300, 50),
       backupTask(300, 100),
       task('qmdestroy', 300, 200),
       ...ownTasks,
     ]);
-    const history = historyOf([task('qmstart', 999, hasShortLog ? 101 : 1), ...tasks]);
+    const history = await historyOf([task('qmstart', 999, hasShortLog ? 101 : 1), ...tasks]);
     const cluster = {
       isOwn: false,
       saved: null,

@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import type { TaskHistory } from '../../../../src/aggregator/changes/probe/taskHistory.ts';
 import {
+  deletionAfter,
+  isUnbrokenSince,
+  lastGapBetween,
+  lifeAt,
+} from '../../../../src/aggregator/collect/vmids/vmidTimeline.ts';
+import {
   archiveName,
   backupTask,
   failed,
@@ -22,7 +28,7 @@ function describeProof(
     for (const [verdict, table] of Object.entries(cases))
       for (const [title, tasks] of Object.entries(table))
         it(`${verdict} with ${title}`, async () =>
-          assert.equal(Boolean(await ask(historyOf(tasks))), verdict === 'holds'));
+          assert.equal(Boolean(await ask(await historyOf(tasks))), verdict === 'holds'));
   });
 }
 
@@ -83,27 +89,34 @@ describe('the evidence in the task logs', () => {
     fails: { 'no tasks': [], 'one shorter log': [early, task('qmstart', 999, 101, elsewhere)] },
   });
 
-  it('does not reach back while a node is unread', () =>
-    assert.ok(!historyOf([early], ['pve2']).reachesBackTo(100)));
-
-  describeProof('that VM 300 was created empty', (history) => history.wasCreatedEmpty(300), {
-    holds: { 'a later clone of it': [task('qmcreate', 300, 1), task('qmclone', 300, 2)] },
-    fails: {
-      'no tasks': [],
-      'a failed creation': [task('qmcreate', 300, 1, failed)],
-      'a running restore': [task('qmcreate', 300, 1), task('qmrestore', 300, 2, running)],
-    },
-  });
+  it('does not reach back while a node is unread', async () =>
+    assert.ok(!(await historyOf([early], ['pve2'])).reachesBackTo(100)));
 
   describeProof(
-    'that a clone was made from second 100 to 200',
-    (history) => history.hasCloneBetween(100, 200),
+    'that VM 300 was created empty',
+    (history) => history.currentPeriodOf(300).start?.type === 'created',
+    {
+      holds: { 'a later clone of it': [task('qmcreate', 300, 1), task('qmclone', 300, 2)] },
+      fails: {
+        'no tasks': [],
+        'a failed creation': [task('qmcreate', 300, 1, failed)],
+        'a running restore': [task('qmcreate', 300, 1), task('qmrestore', 300, 2, running)],
+      },
+    },
+  );
+
+  describeProof(
+    'that a clone may have taken VMID 300 from second 100 to 200',
+    (history) => lastGapBetween(history.timelines.of(300), 100, 200),
     {
       holds: {
         'one at the start': [task('qmclone', 999, 100)],
         'one at the end': [task('vzclone', 999, 200)],
       },
       fails: {
+        'a clone that names its VMID': [
+          task('qmclone', 999, 150, { log: 'creating a clone of VM 999 with ID 301' }),
+        ],
         'clones outside of that time': [task('qmclone', 999, 99), destroy, task('qmclone', 999, 201)],
       },
     },
@@ -111,7 +124,7 @@ describe('the evidence in the task logs', () => {
 
   describeProof(
     'that VM 300 may have been replaced since second 100',
-    (history) => history.nextReplacement({ vmid: 300, ctime: 100 }),
+    (history) => !isUnbrokenSince(history.timelines.of(300), 100),
     {
       holds: {
         'a restore in that second': [task('qmrestore', 300, 100)],
@@ -121,28 +134,32 @@ describe('the evidence in the task logs', () => {
     },
   );
 
-  it('limits a life by the nearest creation and deletion, but not by a restore', () => {
-    const history = historyOf([
+  it('limits a life by the nearest creation and deletion, but not by a restore', async () => {
+    const { timelines } = await historyOf([
       task('qmdestroy', 300, 50),
       task('qmcreate', 300, 100),
       task('qmrestore', 300, 150),
       destroy,
       task('qmcreate', 300, 250),
     ]);
-    assert.deepEqual(history.lifeAt(300, 100), { fromSeconds: 100, untilSeconds: 200 });
-    assert.deepEqual(history.lifeAt(301, 100), { fromSeconds: 0, untilSeconds: Number.POSITIVE_INFINITY });
+    assert.deepEqual(lifeAt(timelines.of(300), 101), { fromSeconds: 100, untilSeconds: 200 });
+    assert.deepEqual(lifeAt(timelines.of(301), 100), {
+      fromSeconds: Number.NEGATIVE_INFINITY,
+      untilSeconds: Number.POSITIVE_INFINITY,
+    });
   });
 
   describeProof(
     'that the VM 300 of second 100, formerly 299, was deleted',
-    (history) => history.deletionAfter({ vmid: 300, kind: 'qemu' }, 100, 299),
+    (history) => deletionAfter(history.timelines.of(300), 'qemu', 100, 299),
     {
       holds: {
         'a restore of its own backup': [restoreTask(300, 150, name), destroy],
         'a restore of its former VMID': [restoreTask(300, 150, archiveName(299, 1)), destroy],
       },
       fails: {
-        'a deletion in the same second': [task('qmdestroy', 300, 100)],
+        'an earlier deletion': [task('qmdestroy', 300, 99)],
+        'a restore after the deletion': [backupTask(300, 100), destroy, restoreTask(300, 250, name)],
         'a running deletion': [{ ...destroy, ...running }],
         'a failed deletion': [{ ...destroy, ...failed }],
         'the deletion of a container': [task('vzdestroy', 300, 200)],
@@ -197,7 +214,7 @@ describe('the evidence in the task logs', () => {
 
   it('rules out an archive from outside a life', async () => {
     for (const life of [{ fromSeconds: 101 }, { untilSeconds: 99 }])
-      assert.equal(await historyOf([backup]).mayHaveWritten(archive, { ...always, ...life }), false);
+      assert.equal(await (await historyOf([backup])).mayHaveWritten(archive, { ...always, ...life }), false);
   });
 
   const file = { name: 'vzdump-qemu-300', vmid: 300, namedSeconds: 100_000 };

@@ -35,11 +35,15 @@ export function restoreTask(vmid: number, atSeconds: number, archive: string): L
   return task('qmrestore', vmid, atSeconds, { log: `restoring ${archive}` });
 }
 
-export function historyOf(tasks: readonly LoggedTask[], unreadNodes: readonly string[] = []): TaskHistory {
+export function historyOf(
+  tasks: readonly LoggedTask[],
+  unreadNodes: readonly string[] = [],
+): Promise<TaskHistory> {
   async function get(path: string): Promise<unknown> {
+    if (path.endsWith('/certificates/info')) return [];
     const log = tasks.find(({ upid }) => path.includes(encodeURIComponent(upid)))?.log;
     if (log === undefined) throw lostResponse();
     return log.split('\n').map((t, n) => ({ n, t }));
   }
-  return new TaskHistory({ get, write: () => Promise.reject(lostResponse()) }, tasks, unreadNodes);
+  return TaskHistory.create({ get, write: () => Promise.reject(lostResponse()) }, { tasks, unreadNodes });
 }

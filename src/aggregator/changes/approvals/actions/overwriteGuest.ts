@@ -89,7 +89,8 @@ export const overwriteGuest: GuardedAction = {
   shouldTagGuest: false,
 
   async findTarget({ api }, { node, kind, vmid, backup: volume = '', storage = null }, live) {
-    const inspectedBackup = await inspectBackup(api, new ClusterProbe(api), node, volume);
+    const probe = new ClusterProbe(api);
+    const inspectedBackup = await inspectBackup(api, probe, node, volume);
     if ('code' in inspectedBackup)
       throw new ChangeRejectedError(
         409,
@@ -97,7 +98,7 @@ export const overwriteGuest: GuardedAction = {
         `${inspectedBackup.message} ${approvalRequestMessages.notCreated()}`,
       );
     const { listEntry, config } = inspectedBackup;
-    const judged = await judgeForGuest(api, inspectedBackup, { node, kind, vmid }, live.snapshot.config);
+    const judged = await judgeForGuest(probe, inspectedBackup, { node, kind, vmid }, live.snapshot.config);
     const verifiedAt = judged && verificationTimeOf(judged.volume);
     const backup: RequestBackup = {
       volume,

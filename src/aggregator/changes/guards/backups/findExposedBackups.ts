@@ -3,6 +3,7 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
+import { isUnbrokenSince } from '../../../collect/vmids/vmidTimeline.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import { isLeftToRoot } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -104,10 +105,11 @@ async function findRivalBackup(
   const newest = others.sort((a, b) => a.ctime - b.ctime).at(-1);
   if (newest === undefined || (await owners.isOfRecoveredOriginal(newest))) return undefined;
   const tasks = await owners.readTasks();
-  const sinceSeconds = tasks.originOf(guest.vmid)?.atSeconds;
-  let hasCoexisted = tasks.reachesBackTo(newest.ctime) && tasks.nextReplacement(newest) === undefined;
+  const { fromSeconds } = tasks.currentPeriodOf(guest.vmid);
+  let hasCoexisted =
+    tasks.reachesBackTo(newest.ctime) && isUnbrokenSince(tasks.timelines.of(guest.vmid), newest.ctime);
   for (const earlier of all
-    .filter(({ ctime }) => ctime < newest.ctime && ctime > (sinceSeconds ?? 0))
+    .filter(({ ctime }) => ctime < newest.ctime && ctime > fromSeconds)
     .slice(-maxSamples))
     hasCoexisted ||= (await owners.compare(earlier, guest)) === 'guest';
   if (!hasCoexisted || (await tasks.hasCreatedBackup(newest)) === true) return undefined;

@@ -1,9 +1,10 @@
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { canSeeBackups } from '../../../../pve/permissions.ts';
 import { backupReadTimeoutMs, parseBackupName } from '../../../collect/backups/backupListing.ts';
-import { isSameInstance, type RegisteredGuest } from '../../../collect/backups/guestRegistry.ts';
+import type { RegisteredGuest } from '../../../collect/backups/guestRegistry.ts';
 import type { Ownership } from '../../../collect/backups/ownership.ts';
 import { findSeries } from '../../../collect/backups/seriesIndex.ts';
+import { deletionAfter, isNewSince, periodAt } from '../../../collect/vmids/vmidTimeline.ts';
 import type { Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { JobGuest } from './jobRetention.ts';
@@ -13,6 +14,8 @@ export interface EndangeredBackup extends Archive {
   readonly name: string | null;
   /** Whether its guest is known to be lost. That is never said of another cluster's guest. */
   readonly isLost: boolean;
+  /** Whether it may be of the guest that has its VMID, although nothing proves that. */
+  readonly isUnproven: boolean;
 }
 
 /** Proxmox prunes only backups whose names end with their time. */
@@ -21,7 +24,7 @@ const standardEnding = /\d\d(?:Z|_\d\d\.[a-z.\d]+)$/;
 interface Search {
   readonly probe: ClusterProbe;
   readonly owners: BackupOwners;
-  readonly known: Pick<Ownership, 'series' | 'deleted'>;
+  readonly known: Pick<Ownership, 'series'>;
   /** Later backups are known to be the guest's own. */
   readonly untilSeconds?: number;
   /** Whether to add the backups that raise no alarm, but for which a job edit is refused. */
@@ -38,8 +41,7 @@ export async function listEndangered(
   location: { readonly node: string; readonly storage: string },
 ): Promise<{ backups: EndangeredBackup[]; hasDoubt: boolean }> {
   const { vmid, kind } = guest;
-  const tasks = await owners.readTasks();
-  const origin = tasks.originOf(vmid);
+  const timeline = (await owners.readTasks()).timelines.of(vmid);
   const backups: EndangeredBackup[] = [];
   let hasDoubt = false;
   for (const { volid, ctime } of await listPrunable(probe, { ...location, vmid })) {
@@ -47,22 +49,23 @@ export async function listEndangered(
     if (ctime === null || ctime > untilSeconds || parseBackupName(volid)?.kind !== kind) continue;
     const knownIdentity = findSeries(known.series, { volid, ctime })?.identity;
     const backup = { volid, vmid, kind, ctime, knownIdentity, listedOn: location.node };
-    const relation = await owners.compare(backup, guest);
-    if (relation === 'guest' || (relation === 'other' && (await owners.isOfDeletedTwin(backup)))) continue;
+    const relation = await owners.relate(backup, guest);
+    if (relation === 'same' || (relation === 'other' && (await owners.isOfDeletedTwin(backup)))) continue;
     const [identity, [owner]] = await Promise.all([owners.identityIn(backup), owners.trace(backup)]);
     const isLost = owner?.state === 'lost' && owner.isOwn;
-    if (relation === 'unknown' && !isLost && !(origin?.isRestore === false && ctime < origin.atSeconds)) {
+    if (relation === 'unknown' && !isLost && !isNewSince(periodAt(timeline), ctime)) {
       hasDoubt = true;
       continue;
     }
     const isNeeded =
-      owner === undefined
-        ? !known.deleted.some(
-            (row) => identity && ctime < row.atSeconds && isSameInstance(row, { vmid, identity }),
-          ) && (await tasks.deletionAfter(backup, ctime)) === undefined
-        : needsOldBackups(owner, vmid);
+      owner === undefined ? deletionAfter(timeline, kind, ctime) === undefined : needsOldBackups(owner, vmid);
     if (isNeeded || (includesClaimed && (await owners.findClaim(backup, [])) !== null))
-      backups.push({ ...backup, isLost, name: identity?.name ?? (isLost ? owner.name : null) });
+      backups.push({
+        ...backup,
+        isLost,
+        isUnproven: relation === 'unproven',
+        name: identity?.name ?? (isLost ? owner.name : null),
+      });
   }
   return { backups: backups.sort((a, b) => b.ctime - a.ctime), hasDoubt };
 }

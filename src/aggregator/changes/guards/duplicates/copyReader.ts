@@ -10,13 +10,13 @@ import {
   haveSameIds,
   toGuestIdentity,
 } from '../../../../pve/guestIdentity.ts';
-import { isCreatedAfter, type RegisteredGuest } from '../../../collect/backups/guestRegistry.ts';
+import { isNewSince } from '../../../collect/vmids/vmidTimeline.ts';
 import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
 import type { CopySources } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import { haStateOf } from '../../probe/clusterFacts.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
-import { readTaskHistory, type TaskHistory } from '../../probe/taskHistory.ts';
+import { readTaskHistory } from '../../probe/taskHistory.ts';
 import { guardMessages as messages } from '../guardMessages.ts';
 
 /** Reads whether a particular guest, an original or a copy, exists and runs. */
@@ -31,7 +31,7 @@ export interface CopyAddress {
   readonly identity: GuestIdentity;
   /** Whether it is known to have left this VMID, so that only a restore can have brought it back. */
   readonly hasVanished?: boolean | undefined;
-  /** When it is known to have existed. A guest that was set up anew after that is another one. */
+  /** When it is known to have existed. A guest that came after that is another one, unless it was restored. */
   readonly seenAtSeconds?: number | undefined;
 }
 
@@ -60,6 +60,11 @@ export function describeConflict({ state }: CopyState, address: CopyAddress): st
   return messages[state]({ guest: guestLabel(address), cluster: address.cluster });
 }
 
+/** Whether a guest may be the one with an identity, or a copy of it. A restore can give it new IDs. */
+export function mayBeCopyOf(identity: GuestIdentity, config: ParsedGuestConfig): boolean {
+  return compareIdentities(identity, toGuestIdentity(config)) !== 'different';
+}
+
 export function originalOf({
   recovery,
   vmid,
@@ -78,7 +83,6 @@ export function copyOf({ recovery, newVmid, kind, identity }: RecoveredGuest): C
 export class CopyReader {
   readonly #sources: CopySources | undefined;
   readonly #probes = new Map<string, Promise<ClusterProbe | null>>();
-  readonly #tasks = new Map<ClusterProbe, Promise<TaskHistory>>();
   readonly #failures = new Map<string, HttpFailure>();
 
   constructor(sources: CopySources | undefined) {
@@ -141,7 +145,10 @@ export class CopyReader {
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (match === 'different' || config.disks.length + config.nics.length === 0) return { state: 'gone' };
     const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
-    if (sinceSeconds !== undefined && isCreatedAfter(await this.originOf(probe, vmid), sinceSeconds))
+    if (
+      sinceSeconds !== undefined &&
+      isNewSince((await readTaskHistory(probe)).currentPeriodOf(vmid), sinceSeconds)
+    )
       return haveSameIds(identity, toGuestIdentity(config))
         ? { state: 'gone', replacement: status === 'stopped' && !willStart ? 'stopped' : 'running' }
         : { state: 'gone', hasNamesake: identity.name !== null && identity.name === config.name };
@@ -150,18 +157,6 @@ export class CopyReader {
       state: status === 'stopped' ? idleState : 'running',
       ...(match !== 'similar' && { found: { ...guest, node, config, isInHa: requested !== null } }),
     };
-  }
-
-  /** Returns how the guest that has a VMID got it. Rejects with `HttpFailure`. */
-  async originOf(probe: ClusterProbe, vmid: number): Promise<RegisteredGuest['origin']> {
-    return (await this.tasksOf(probe)).originOf(vmid);
-  }
-
-  /** Returns a cluster's tasks. Rejects with `HttpFailure`. */
-  tasksOf(probe: ClusterProbe): Promise<TaskHistory> {
-    const tasks = this.#tasks.get(probe) ?? readTaskHistory(probe);
-    this.#tasks.set(probe, tasks);
-    return tasks;
   }
 
   /** A reinstalled host rejects the connection. A cluster that accepts the token and then fails is still there. */

@@ -2,7 +2,7 @@ import { parseFlag } from '../../../../base/propertyString.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { Effect } from '../../../../contract/operate/effects.ts';
 import { isDisconnected, parseNics } from '../../../../pve/guestConfig.ts';
-import { isSameIdentity } from '../../../../pve/guestIdentity.ts';
+import { isOriginalIn } from '../../../collect/vmids/recoveredGuests.ts';
 import type { RecoveredGuest, RecoveryRecord } from '../../../store/repositories/recoveryRepository.ts';
 import type { CopySources } from '../../clusterAccess.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -73,7 +73,7 @@ export async function guardRun(
   readers.set(probe.origin, copies);
   const ownState = await copies.read(own);
   if (ownState.state === 'gone' || (isOffNetwork(ownState) && !effect.connects)) return null;
-  const relatives = recovered.filter((row) => isSameIdentity(row.originalIdentity, ownRow.originalIdentity));
+  const relatives = recovered.filter((row) => isOriginalIn(row, { identity: ownRow.originalIdentity }));
   const [latest = ownRow] = relatives;
   const { recovery } = latest;
   for (const other of relatives.flatMap(addressesOf)) {

@@ -3,12 +3,14 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { PveVolume } from '../../../../pve/storageRecords.ts';
-import { inspectBackups, readBackupSubject } from '../../../collect/backups/backupEvidence.ts';
+import { inspectBackups } from '../../../collect/backups/backupEvidence.ts';
 import { backupKindOf, withStorageSettings } from '../../../collect/backups/backupListing.ts';
 import type { JudgedBackup } from '../../../collect/backups/judgeBackups.ts';
 import { judgeBackups } from '../../../collect/backups/judgeBackups.ts';
 import { backupNameOf, checksOf } from '../../../collect/backups/testedBackups.ts';
+import { deletionAfter } from '../../../collect/vmids/vmidTimeline.ts';
 import type { Owner } from '../../backupOwners/backupOwners.ts';
+import { readGuestEvidence } from '../../backupOwners/readSubject.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
 import type { Rules } from '../rules.ts';
 import { firstRefusal } from '../rules.ts';
@@ -95,7 +97,7 @@ async function isOwn({ scan, volume, guest }: OldBackup): Promise<boolean> {
   const originals = (await scan.probe.api.storedEvidence?.originals?.()) ?? [];
   return (
     originals.some(({ vmid, newVmid }) => vmid === former.vmid && newVmid === guest.vmid) ||
-    (await scan.tasks.deletionAfter(former, volume.ctime ?? 0)) !== undefined
+    deletionAfter(scan.tasks.timelines.of(former.vmid), former.kind, volume.ctime ?? 0) !== undefined
   );
 }
 
@@ -126,13 +128,8 @@ async function readEssentials(backup: OldBackup): Promise<Essentials> {
   const tests = ((await api.storedEvidence?.testedBackups()) ?? []).filter(
     (test) => test.vmid === guest.vmid || test.vmid === vmid,
   );
-  const subject = await readBackupSubject(
-    api,
-    address,
-    config,
-    await api.storedEvidence?.idChanges(guest.vmid),
-  );
-  const judged = judgeBackups(listing, await inspectBackups(api, guest.kind, subject, [listing], { tests }));
+  const evidence = await readGuestEvidence(scan.probe, address, config, scan.tasks);
+  const judged = judgeBackups(listing, await inspectBackups(api, evidence, [listing], { tests }));
   const newestOwn = async (matches: (candidate: JudgedBackup) => boolean): Promise<PveVolume | undefined> => {
     for (const { volume } of judged.filter(matches)) if (await isOwn({ ...backup, volume })) return volume;
     return undefined;

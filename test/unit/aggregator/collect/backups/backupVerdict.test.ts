@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { readLastBackup } from '../../../../../src/aggregator/changes/approvals/readLastBackup.ts';
 import { ClusterProbe } from '../../../../../src/aggregator/changes/probe/clusterProbe.ts';
-import type {
-  IdChange,
-  StoredEvidence,
-} from '../../../../../src/aggregator/collect/backups/storedEvidence.ts';
+import type { StoredEvidence } from '../../../../../src/aggregator/collect/backups/storedEvidence.ts';
+import type { IdChange } from '../../../../../src/aggregator/collect/vmids/relateGuests.ts';
 import type { TestedBackup } from '../../../../../src/aggregator/store/repositories/restoreTestRepository.ts';
 import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import { buildGuest, buildStorage } from '../../../../support/fleetBuilders.ts';
@@ -74,6 +72,7 @@ async function judge({
     ...Object.entries(saved).map((entry) => entry.join(': ')),
     ...savedDisks.map((name) => `#qmdump#map:${name}:drive:local:raw:`),
   ];
+  const upid = `UPID:pve1:01:02:00000BB8:${task}:101:root@pam:`;
   const responses: Record<string, unknown> = {
     '/storage': [{ storage: 'pbs', type: 'pbs', 'encryption-key': key }],
     '/cluster/status': [{ type: 'node', name: 'pve1', online: 1 }],
@@ -88,9 +87,11 @@ async function judge({
       ctime: 2000 - index,
       ...row,
     })),
-    '/nodes/pve1/tasks': task
-      ? [{ upid: 'UPID:pve1:', type: task, status: 'OK', starttime: 3000, endtime: 3001 }]
-      : [],
+    '/access/permissions': { '/nodes/pve1': { 'Sys.Audit': 1 } },
+    '/nodes/pve1/tasks': task ? [{ upid, type: task, status: 'OK', starttime: 3000, endtime: 3001 }] : [],
+    [`/nodes/pve1/tasks/${encodeURIComponent(upid)}/log`]: [
+      { n: 1, t: `restoring '${snapshot(2000).volid}'` },
+    ],
     '/nodes/pve1/vzdump/extractconfig': saved instanceof Error ? saved : lines.join('\n'),
     [`/nodes/pve1/${kind}/101/config`]: guest,
   };
@@ -116,6 +117,7 @@ async function judge({
   };
   cluster.tracker.reader.stored.source = storedEvidence;
   await cluster.tracker.reader.stored.refresh();
+  await cluster.read();
   await cluster.tracker.reader.inspector.read();
   const { corruptVmids = [], unusableVmids = [] } = await cluster.read();
   if (log !== undefined) {
@@ -133,12 +135,7 @@ async function judge({
       return response;
     },
   };
-  const last = await readLastBackup(
-    api,
-    { node: 'pve1', kind, vmid: 101 },
-    { ...guest },
-    await new ClusterProbe(api).facts(),
-  );
+  const last = await readLastBackup(new ClusterProbe(api), { node: 'pve1', kind, vmid: 101 }, { ...guest });
   return {
     state: cluster.record(record.vmid).backup.state,
     hasAlarm: corruptVmids.length + unusableVmids.length > 0,
@@ -167,10 +164,15 @@ const situations: Record<string, Record<string, Situation>> = {
     'a backup that was never verified': {},
     'a renamed VM': { saved: { ...vm, name: 'old' } },
     'a VM that was restored from it': { task: 'qmrestore' },
-    'a VM that was restored from it with new IDs': { saved: { ...vm, smbios1: 'uuid=b' }, task: 'qmrestore' },
+    'a VM that was restored from it with new IDs': {
+      saved: { ...vm, smbios1: 'uuid=b' },
+      rows: [snapshot(2000)],
+      task: 'qmrestore',
+    },
     'a container that was restored from it with new IDs': {
       guest: container,
       saved: { ...container, ...otherMac },
+      rows: [snapshot(2000)],
       task: 'vzrestore',
     },
     'a VM without disks': { guest: { ...vm, scsi0: 'none,media=cdrom' }, savedDisks: [] },
