@@ -5,10 +5,10 @@ import type { SimulatedCluster } from '../alarmSimulation/simulatedCluster.ts';
 import type { Site } from './site.ts';
 
 /** Returns what an administrator does to guests in Proxmox itself, on the first node of one of a site's clusters. */
-export function guestLives(site: Site, cluster: SimulatedCluster = site) {
+export function guestLives(site: Site, cluster: SimulatedCluster = site, diskStorage?: string) {
   const { operatorApi: api, actualState: state } = cluster;
   const node = cluster.node(0).name;
-  const storage = state.volumes.storage('nas') === undefined ? 'local-lvm' : 'nas';
+  const storage = diskStorage ?? (state.volumes.storage('nas') === undefined ? 'local-lvm' : 'nas');
   async function finish(call: Promise<unknown>): Promise<void> {
     const path = `/nodes/${node}/tasks/${await site.waitFor(call)}/status`;
     const read = async () => ((await api.get(path)) as { exitstatus?: string }).exitstatus;

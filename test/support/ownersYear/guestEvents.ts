@@ -23,7 +23,7 @@ function forGuest(event: (year: Year, instance: Instance) => Promise<void>) {
 }
 
 /** Some owners use Proxbox to add a new guest to their job right away. */
-export async function createGuest(year: Year): Promise<void> {
+export async function createGuest(year: Year, hasProxbox = true): Promise<void> {
   const { site, random } = year;
   const vmid = await proxmox.nextVmid(site);
   const type = year.chance(site.plan.vmShare) ? 'qemu' : 'lxc';
@@ -34,12 +34,44 @@ export async function createGuest(year: Year): Promise<void> {
   const job = site.actualState.backupJobs.find(
     ({ vmids, storage }) => vmids !== undefined && storage === 'nas',
   );
-  if (job === undefined || year.chance(0.4)) return;
+  if (job === undefined || !hasProxbox || year.chance(0.4)) return;
   await site.run(60_000);
   const step = { verb: 'add_to_backup_job', vmid, options: { job: job.id } };
   await year.inProxbox(`The owner adds it to the job ${job.id} in Proxbox.`, () =>
     insist(site, clusterKey, async () => requireSuccess(await operate(site, [step]))),
   );
+}
+
+/** A clone gets the lowest free VMID, which is often a lost guest's. Some owners then give it that guest's name and address. */
+export async function cloneGuest(year: Year): Promise<void> {
+  const { site, random, judge } = year;
+  const sources = listInstances([site]).filter(isRunning);
+  if (sources.length === 0) return;
+  const source = random.pick(sources);
+  const { type } = source.guest;
+  const vmid = await proxmox.nextVmid(site);
+  const former = judge.lost
+    .flatMap((identity) => proxmox.newestBackup(site, identity) ?? [])
+    .find((volume) => volume.vmid === vmid && volume.backup?.type === type)?.backup?.config;
+  const nameKey = type === 'qemu' ? 'name' : 'hostname';
+  const settingIn = (key: string) => new RegExp(`^${key}: (.+)$`, 'm').exec(former ?? '')?.[1];
+  const isLookalike = former !== undefined && year.chance(0.6);
+  const name = (isLookalike && settingIn(nameKey)) || newName(year);
+  const label = `${labelOf(source.guest)} to ${vmid} (${name})${isLookalike ? ', with the old address' : ''}`;
+  await year.inProxmox(`The owner clones ${label}.`, async () => {
+    await proxmox.stop(site, source);
+    await proxmox.call(site, site, 'POST', `${proxmox.pathOf(source)}/clone`, {
+      newid: vmid,
+      full: 1,
+      [nameKey]: name,
+    });
+    await proxmox.start(site, source);
+    const clone = { ...source, guest: site.guest(vmid) };
+    const net0 = isLookalike ? settingIn('net0') : undefined;
+    if (net0 !== undefined)
+      await proxmox.call(site, site, 'PUT', `${proxmox.pathOf(clone)}/config`, { net0 });
+    await proxmox.start(site, clone);
+  });
 }
 
 export const renameGuest = forGuest((year, instance) => {

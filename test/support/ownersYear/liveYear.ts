@@ -16,6 +16,7 @@ const repeat = (weights: readonly (readonly [number, Event])[]): Event[] =>
 
 const ordinaryEvents = repeat([
   [5, guests.createGuest],
+  [2, guests.cloneGuest],
   [2, guests.renameGuest],
   [3, guests.renumberGuest],
   [1, guests.restoreGuest],
@@ -36,6 +37,7 @@ const ordinaryEvents = repeat([
 /** These are likelier while guests are lost. */
 const rebuildingEvents = repeat([
   [7, guests.createGuest],
+  [4, guests.cloneGuest],
   [2, guests.restoreLostGuest],
   [5, sites.createBackupJob],
   [2, sites.setRetention],

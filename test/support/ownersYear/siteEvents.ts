@@ -2,6 +2,7 @@ import { reinstall } from '../../../src/simulator/world/disasters.ts';
 import { clusterKey } from '../alarmSimulation/simulatedCluster.ts';
 import { setPower } from '../recovery/recover.ts';
 import { freeSpace, recoverGuests } from './actions.ts';
+import { cloneGuest, createGuest } from './guestEvents.ts';
 import type { OwnedSite } from './ownedSite.ts';
 import { call } from './proxmoxTasks.ts';
 import { image, secondBridge } from './sitePlan.ts';
@@ -122,16 +123,24 @@ export async function failNode(year: Year): Promise<void> {
 export async function reinstallHost(year: Year): Promise<void> {
   const { site } = year;
   if (site.nodes.length > 1) return;
+  // Until `reconnect`, the aggregator cannot read the host, and so never sees it empty.
+  const isAway = year.chance(0.5);
   await year.inProxmox(
     'The host loses its disks. The owner reinstalls it, and adds the NAS and the token.',
     async () => {
       await cutPower(site, site.nodes);
-      reinstall(site.actualState);
+      if (isAway) await site.stop();
+      reinstall(site.actualState, site.clock.now());
       await setPower(site, true, site.nodes, 0);
       await site.createToken(clusterKey);
       await site.run(60_000);
     },
   );
+  if (isAway) {
+    await createGuest(year, false);
+    await cloneGuest(year);
+    await year.inProxmox('The owner reconnects the host.', () => site.start());
+  }
   await year.look();
 }
 

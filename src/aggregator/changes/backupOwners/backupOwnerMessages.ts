@@ -10,6 +10,7 @@ export const backupOwnerMessages = defineMessages('backupOwner', {
     'It or a later backup of its VMID cannot be read, so its guest is unknown. Check the storage, and that the token has VM.Backup.',
   guestNotDeleted:
     'It may belong to {guest}, which was not deleted. If that guest does not need it, delete it in Proxmox.',
+  mayBeSameGuest: 'It looks like a backup of {guest}, but nothing proves that this is the same guest.',
   ownerUnknown:
     'Its guest may have been restored elsewhere. If that is not the case, try again when all monitored guests can be read, or delete it in Proxmox.',
 });

@@ -280,7 +280,7 @@ export class BackupOwners {
     const holder = guests.get(backup.vmid);
     const relation = holder?.kind === backup.kind ? await this.relate(backup, holder) : 'other';
     if (relation === 'unknown') return messages.backupUnreadable.message();
-    if (holder !== undefined && relation !== 'other') return describeClaim({ ...holder, isOwn: true });
+    if (holder !== undefined && relation === 'same') return describeClaim({ ...holder, isOwn: true });
     return this.#findHeir(backup, identity);
   }
 
@@ -341,6 +341,11 @@ export class BackupOwners {
     const { vmid, kind, ctime, volid } = backup;
     const [guest] = await this.trace({ ...backup, knownIdentity: identity });
     if (guest !== undefined) return describeClaim(guest);
+    const holder = (await this.#probe.facts()).guests.get(vmid);
+    const isUnproven =
+      holder?.kind === kind &&
+      (await this.relate({ ...backup, knownIdentity: identity }, holder)) === 'unproven';
+    if (isUnproven) return messages.mayBeSameGuest.message({ guest: guestLabel(holder) });
     const tasks = await this.readTasks();
     return this.#findSuccessor(
       { vmid, kind, identity, backedUpAtSeconds: ctime, tasks },

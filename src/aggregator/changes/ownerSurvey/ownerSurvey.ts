@@ -97,8 +97,8 @@ export class OwnerSurvey implements OwnerSurveyor {
     );
     const arrivals = backups.guests
       .map(({ guest }) => {
-        const { fromSeconds, line, formerIdentities } = periodAt(reader.vmids.timelineOf(guest.vmid));
-        return `${guest.vmid} ${isBeingCreated(guest)} ${fromSeconds} ${line.key} ${formerIdentities.length}`;
+        const { fromSeconds, line, proofs } = periodAt(reader.vmids.timelineOf(guest.vmid));
+        return `${guest.vmid} ${isBeingCreated(guest)} ${fromSeconds} ${line.key} ${proofs.length}`;
       })
       .join();
     if (arrivals !== this.#arrivals?.signature)

@@ -45,6 +45,8 @@ export interface VmidObservation {
   readonly tasks: TaskFacts;
   readonly list?: GuestList | undefined;
   readonly reach?: LogReach | undefined;
+  /** Since when every list has been seen. A later clone leaves no gap, because its VMID was seen to be free. */
+  readonly watchedSinceSeconds?: number | undefined;
 }
 
 /** An installation creates a CA that is valid from "yesterday", which is up to 25 hours earlier. */
@@ -66,7 +68,8 @@ export function findAbsentVmids(ledger: VmidLedger, isListed: (vmid: number) => 
 }
 
 /** Returns the ledger after an observation. Its `events` and `gaps` keep their objects unless they have changed. */
-export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObservation): VmidLedger {
+export function observeVmids(ledger: VmidLedger, observation: VmidObservation): VmidLedger {
+  const { tasks, list, reach, watchedSinceSeconds = Number.POSITIVE_INFINITY } = observation;
   const { listedAtSeconds } = ledger;
   const events = new Map(ledger.events);
   const guests = new Map(ledger.guests);
@@ -128,11 +131,12 @@ export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObs
     reach && Math.max(...(reach.startsSeconds.length > 0 ? reach.startsSeconds : [reach.atSeconds]));
   const rotated =
     listedAtSeconds !== null && logStartSeconds !== undefined && logStartSeconds > listedAtSeconds
-      ? [{ fromSeconds: listedAtSeconds, untilSeconds: logStartSeconds }]
+      ? [{ fromSeconds: listedAtSeconds + 1, untilSeconds: logStartSeconds }]
       : [];
-  const hasNewGaps = rotated.length + tasks.unnamedClones.length > 0 || hasNewEvents;
+  const clones = tasks.unnamedClones.filter(({ fromSeconds }) => fromSeconds <= watchedSinceSeconds);
+  const hasNewGaps = rotated.length + clones.length > 0 || hasNewEvents;
   const gaps = hasNewGaps
-    ? withoutNamedClones(addGaps(ledger.gaps, [...rotated, ...tasks.unnamedClones]), events)
+    ? withoutNamedClones(addGaps(ledger.gaps, [...rotated, ...clones]), events)
     : ledger.gaps;
   return {
     ...withExamined(ledger, tasks.examined),

@@ -3,8 +3,11 @@ import {
   type GuestIdentity,
   generatedIdsOf,
   haveSameIds,
+  isSameIdentity,
 } from '../../../pve/guestIdentity.ts';
+import { type ContinuityProof, isArrival } from './vmidLedger.ts';
 import {
+  hasGapAround,
   type Line,
   lastGapBetween,
   lineIn,
@@ -73,57 +76,75 @@ export function relateGuests(past: PastGuest, guest: KnownGuest): Relation {
   const match = saved && current && compareIdentities(saved, current);
   // The time of a file comes from its name, so another time zone can move it before the creation of its VM.
   if (match === 'same' && isStampOf(period.line, saved)) return 'same';
-  if (
-    past.archive !== undefined &&
-    ancestryOf(timeline, period).some((each) => each.start?.source?.name === past.archive)
-  )
-    return 'same';
-  if (
-    match !== 'same' &&
-    atSeconds < (current?.createdAtSeconds ?? 0) &&
-    period.formerIdentities.length === 0
-  )
-    return 'other';
+  if (wasRestoredFrom(past, guest, period)) return 'same';
+  const isOlderThanVm = match !== 'same' && atSeconds < (current?.createdAtSeconds ?? 0);
+  if (isOlderThanVm && period.proofs.length === 0) return 'other';
 
   const pastPeriod = past.timeline && periodAt(past.timeline, atSeconds);
-  const isOwn = origin === 'own' || null;
-  const lines = compareLines(
-    pastPeriod ? lineIn(pastPeriod, atSeconds, isOwn) : unknownLine(atSeconds),
-    period.line,
-  );
+  const pastLine = pastPeriod
+    ? lineIn(pastPeriod, atSeconds, origin === 'own' || null)
+    : unknownLine(atSeconds);
+  const lines = compareLines(pastLine, period.line);
   if (lines === 'other') return 'other';
   if (saved === null || current === null) {
     if (lines === 'unproven') return 'unproven';
     return lines === 'same' && origin === 'own' ? 'same' : 'unknown';
   }
 
-  const hasIds = haveSameIds(saved, current) || hadIds(saved, current, guest, period);
-  if (lines === 'unproven') return hasIds || match === 'plausible' ? 'unproven' : 'other';
+  const hasIds =
+    haveSameIds(saved, current) ||
+    hadIds(saved, current, guest, lines === 'unproven' ? pastLine : period.line);
+  // After a gap, the guest need not be the one that a restore has brought back from elsewhere.
+  const hasLeft = pastPeriod?.end != null && !isArrival(pastPeriod.end.type);
+  const provenSeconds = Math.max(period.fromSeconds, ...period.proofs.map((proof) => proof.atSeconds));
+  const mayBeReplaced =
+    lines === 'open' && hasLeft && pastPeriod !== period && hasGapSince(provenSeconds, guest);
+  if (lines === 'unproven' || mayBeReplaced) return hasIds || match === 'plausible' ? 'unproven' : 'other';
   // Without a UUID, only the task log tells a guest from one that was created again with the same addresses.
   if (hasIds) return match !== 'same' && guest.hasUnreadTasks ? 'unknown' : 'same';
-  if (
-    period.formerIdentities.some((former) => ['same', 'plausible'].includes(compareIdentities(saved, former)))
-  )
+  const isProven = (proof: ContinuityProof): boolean =>
+    proof.guest !== undefined && isSameIdentity(saved, proof.guest) && !hasGapSince(proof.atSeconds, guest);
+  if (period.proofs.some(isProven)) return 'same';
+  const isOwnLine =
+    lines === 'same' && origin === 'own' && saved.createdAtSeconds === current.createdAtSeconds;
+  if (isOwnLine && pastPeriod && hasOnlyNewIds(pastPeriod, atSeconds, guest, match === 'similar'))
     return 'same';
-  if (
-    lines === 'same' &&
-    origin === 'own' &&
-    pastPeriod !== null &&
-    saved.createdAtSeconds === current.createdAtSeconds
-  ) {
-    const isUnbroken =
-      ancestryOf(timeline, period).includes(pastPeriod) &&
-      lastGapBetween(timeline, atSeconds, guest.atSeconds ?? Number.POSITIVE_INFINITY) === null;
-    // A restore with `unique` keeps only the name.
-    if (isUnbroken || (match === 'similar' && period.start?.source !== undefined && pastPeriod !== period))
-      return 'same';
-  }
   if (match !== 'plausible') return 'other';
+  // One of them has no IDs, so only their names match.
   const wasWatched =
-    origin === undefined &&
-    lines === 'same' &&
-    (timeline.knownSinceSeconds ?? Number.POSITIVE_INFINITY) <= atSeconds;
-  return origin === 'own' || origin === 'presumed' || wasWatched ? 'same' : 'unproven';
+    lines === 'same' && (timeline.knownSinceSeconds ?? Number.POSITIVE_INFINITY) <= atSeconds;
+  return origin === 'own' || origin === 'presumed' || (origin === undefined && wasWatched)
+    ? 'same'
+    : 'unproven';
+}
+
+function hasGapSince(
+  seconds: number,
+  { timeline, atSeconds = Number.POSITIVE_INFINITY }: KnownGuest,
+): boolean {
+  return lastGapBetween(timeline, seconds, atSeconds) !== null;
+}
+
+/** Whether a guest comes from this very backup, whatever IDs the restore gave it. */
+function wasRestoredFrom({ archive }: PastGuest, guest: KnownGuest, period: Period): boolean {
+  if (archive === undefined) return false;
+  const restored = ancestryOf(guest.timeline, period).find(({ start }) => start?.source?.name === archive);
+  return restored !== undefined && !hasGapSince(restored.fromSeconds, guest);
+}
+
+/** Whether an earlier guest of its own line must be this guest, although their IDs differ. */
+function hasOnlyNewIds(
+  pastPeriod: Period,
+  atSeconds: number,
+  guest: KnownGuest,
+  hasSameName: boolean,
+): boolean {
+  const period = periodAt(guest.timeline, guest.atSeconds);
+  if (ancestryOf(guest.timeline, period).includes(pastPeriod) && !hasGapSince(atSeconds, guest)) return true;
+  const source = period.start?.source;
+  if (source === undefined || pastPeriod === period || hasGapSince(period.fromSeconds, guest)) return false;
+  // A restore with `unique` keeps only the name.
+  return hasSameName && !hasGapAround(guest.timeline, atSeconds, source.atSeconds);
 }
 
 /** `open`: the timelines neither connect the lines nor tell them apart. */
@@ -160,22 +181,19 @@ function hadIds(
   saved: GuestIdentity,
   current: GuestIdentity,
   { timeline, idChanges = [] }: KnownGuest,
-  { line }: Period,
+  line: Line,
 ): boolean {
   if (idChanges.length === 0 || saved.createdAtSeconds !== current.createdAtSeconds) return false;
-  const isOfLine = (seconds: number): boolean => {
-    const period = periodAt(timeline, seconds);
-    return period.line === line || (line.key !== null && period.line.key === line.key);
-  };
   const links = idChanges.flatMap(({ before, after, seenAtMs, atMs = Number.POSITIVE_INFINITY }) => {
     const to = after ?? generatedIdsOf(current);
     if (seenAtMs === undefined) return [{ before, to }];
     const fromSeconds = toNodeSeconds(timeline, seenAtMs);
     const untilSeconds = toNodeSeconds(timeline, atMs);
+    const period = periodAt(timeline, untilSeconds);
     const isEdit =
-      isOfLine(fromSeconds) &&
-      isOfLine(untilSeconds) &&
-      lastGapBetween(timeline, fromSeconds, untilSeconds) === null;
+      (period.line === line || (line.key !== null && period.line.key === line.key)) &&
+      ancestryOf(timeline, period).includes(periodAt(timeline, fromSeconds)) &&
+      !hasGapAround(timeline, fromSeconds, untilSeconds);
     // A restore of an older backup takes the guest back to its earlier IDs.
     return isEdit
       ? [
@@ -202,14 +220,37 @@ export function isDeletedGuest(
   sightings: readonly { readonly atSeconds: number; readonly identity: GuestIdentity }[],
 ): boolean {
   const { timeline, atSeconds, identity, origin } = past;
-  const gapSeconds = lastGapBetween(timeline, atSeconds, deletion.atSeconds);
-  if (origin === 'own' && gapSeconds === null) return true;
-  const last = deletion.guest && { atSeconds: deletion.seenSeconds ?? 0, identity: deletion.guest };
-  const line = periodAt(timeline, atSeconds).line.key;
-  return [...sightings, ...(last ? [last] : [])].some(
-    (seen) =>
-      seen.atSeconds > (gapSeconds ?? 0) &&
-      (seen === last || periodAt(timeline, seen.atSeconds).line.key === line) &&
-      haveSameIds(identity, seen.identity),
+  const own = periodAt(timeline, atSeconds);
+  const later = timeline.periods.slice(timeline.periods.indexOf(own) + 1);
+  if (later.some((period) => period.fromSeconds >= deletion.atSeconds && mayHaveLost(period, identity)))
+    return false;
+  // A restore of an older backup brings back the guest from before any gap in between.
+  const sourcesSeconds = later.flatMap(({ start, line }) =>
+    line.key === own.line.key ? (start?.source?.atSeconds ?? []) : [],
   );
+  const gapSeconds = lastGapBetween(timeline, Math.min(atSeconds, ...sourcesSeconds), deletion.atSeconds);
+  if (origin === 'own' && gapSeconds === null) return true;
+  // Without the logs, it may be a backup of another host, whose guest was only copied here.
+  const mayBeForeign =
+    own.line.key === null || (own.end?.guest !== undefined && !haveSameIds(identity, own.end.guest));
+  if (origin !== 'own' && mayBeForeign) return false;
+  const { fromSeconds } = periodAt(timeline, deletion.atSeconds);
+  const last = deletion.guest && { atSeconds: deletion.seenSeconds ?? 0, identity: deletion.guest };
+  return [...sightings.filter((seen) => seen.atSeconds > fromSeconds), ...(last ? [last] : [])].some(
+    (seen) => seen.atSeconds > (gapSeconds ?? 0) && haveSameIds(identity, seen.identity),
+  );
+}
+
+/** Whether a guest that came without a task, and may be the one with an identity, has gone without a deletion. */
+function mayHaveLost({ line, end }: Period, identity: GuestIdentity): boolean {
+  if (
+    line.start !== 'appeared' ||
+    end?.seenSeconds === undefined ||
+    end.type === 'deleted' ||
+    end.type === 'appeared'
+  )
+    return false;
+  return end.guest === undefined
+    ? end.type !== 'created' && end.type !== 'cloned'
+    : compareIdentities(identity, end.guest) !== 'different';
 }

@@ -4,7 +4,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { type ContinuityProof, listLagSeconds } from './vmidLedger.ts';
-import { type Period, periodAt, type VmidTimeline } from './vmidTimeline.ts';
+import { hasGapAround, type Period, periodAt, type VmidTimeline } from './vmidTimeline.ts';
 
 /**
  * Proves by the age of its disks that a guest has outlived a break. A volume's `ctime` is its creation on LVM, and its
@@ -42,7 +42,8 @@ export function findDiskProof(
   const isOlder =
     hasLostGuest(earlier) ||
     (current.line.start === 'appeared' && sinceSeconds < earlier.untilSeconds - listLagSeconds);
-  const guest = earlier.end?.guest;
+  const { guest: last, seenSeconds = 0 } = earlier.end ?? {};
+  const guest = hasGapAround(timeline, sinceSeconds, seenSeconds) ? undefined : last;
   return isOlder
     ? {
         by: 'disk',

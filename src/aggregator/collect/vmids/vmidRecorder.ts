@@ -82,6 +82,7 @@ export class VmidRecorder {
   #saved = { ledger: emptyLedger, atMs: 0 };
   /** When the guests were last compared with the ledger; `null` after an interruption. */
   #watchedAtMs: number | null = null;
+  #watchedSinceSeconds: number | undefined;
   #updatedAtMs: number | null = null;
   #resumingSinceMs: number | null = null;
   #refreshedAtMs = Number.NEGATIVE_INFINITY;
@@ -188,7 +189,17 @@ export class VmidRecorder {
       clock.now() - (this.#resumingSinceMs ?? 0) < maxResumeMs;
     const list =
       mustWait || listedAtMs === null ? undefined : await this.#readList(guests, listedAtMs, facts);
-    this.#use(observeVmids(this.#ledger, { tasks: facts, list, reach: (list && reach) ?? undefined }));
+    if (isResuming || list === undefined) this.#watchedSinceSeconds = undefined;
+    const watchedSinceSeconds = this.#watchedSinceSeconds;
+    this.#use(
+      observeVmids(this.#ledger, {
+        tasks: facts,
+        list,
+        watchedSinceSeconds,
+        reach: (list && reach) ?? undefined,
+      }),
+    );
+    this.#watchedSinceSeconds ??= list?.atSeconds;
     if (!mustWait) this.#resumingSinceMs = null;
     return !mustWait;
   }

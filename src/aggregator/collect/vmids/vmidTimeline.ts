@@ -1,4 +1,3 @@
-import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
 import {
   type ContinuityProof,
   emptyLedger,
@@ -33,12 +32,11 @@ export interface Period {
   readonly end: VmidEvent | null;
   /** The line of its guest, if it had one. */
   readonly line: Line;
-  /** Whether it follows a break, and nothing shows that it had a guest. */
+  /** Whether it follows a break, and nothing suggests that it had a guest. */
   readonly isVacant: boolean;
   /** A time in the earlier period of this VMID that its guest is proven to come from. */
   readonly continuesSeconds: number | null;
-  /** What its guest looked like before the period, according to the proofs. */
-  readonly formerIdentities: readonly GuestIdentity[];
+  readonly proofs: readonly ContinuityProof[];
 }
 
 /** The past of one VMID, as plain data. */
@@ -103,6 +101,8 @@ export class VmidTimelines {
     const proofs = (this.ledger.proofs.get(vmid) ?? none).filter(
       ({ atSeconds }) => fromSeconds < atSeconds && atSeconds <= untilSeconds,
     );
+    const isCloneInside = (gap: LedgerGap): boolean =>
+      gap.upid !== undefined && fromSeconds <= gap.fromSeconds && gap.fromSeconds <= untilSeconds;
     const hadGuest =
       end === null
         ? this.ledger.guests.has(vmid)
@@ -112,8 +112,9 @@ export class VmidTimelines {
       untilSeconds,
       start,
       end,
-      isVacant: start !== null && !isArrival(start.type) && !hadGuest,
-      formerIdentities: proofs.length === 0 ? none : proofs.flatMap(({ guest }) => guest ?? []),
+      isVacant:
+        start !== null && !isArrival(start.type) && !hadGuest && !this.ledger.gaps.some(isCloneInside),
+      proofs: proofs.length === 0 ? none : proofs,
       ...this.#descent(vmid, index, start, proofs),
     };
   }
@@ -200,6 +201,11 @@ export function lastGapBetween(
     gap.fromSeconds <= untilSeconds && fromSeconds <= gap.untilSeconds;
   const ends = gaps.filter(overlaps).map((gap) => gap.untilSeconds);
   return ends.length === 0 ? null : Math.max(...ends);
+}
+
+/** Whether there is a gap between two times, in either order. */
+export function hasGapAround(timeline: VmidTimeline, a: number, b: number): boolean {
+  return lastGapBetween(timeline, Math.min(a, b), Math.max(a, b)) !== null;
 }
 
 /** Whether the guest that has a VMID has had it since a time, without an event or a gap. */
