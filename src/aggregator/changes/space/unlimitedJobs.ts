@@ -15,7 +15,7 @@ import { backupReadTimeoutMs } from '../../collect/backups/backupListing.ts';
 import type { ScheduledJob } from '../../collect/backups/scheduledJob.ts';
 import { selectsGuest, toScheduledJob } from '../../collect/backups/scheduledJob.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
-import { readCertainRetention } from '../guards/backups/jobRetention.ts';
+import { readRetention } from '../guards/backups/jobRetention.ts';
 import { looksUnpruned } from './looksUnpruned.ts';
 
 const maxAgeMs = 6 * hourMs;
@@ -109,7 +109,7 @@ export class UnlimitedJobReader {
           selected,
           (guest) => responsive.find((name) => name === guest.node) ?? reader,
         )) {
-          const retention = await readCertainRetention(cachedApi, record, own);
+          const retention = await readRetention(cachedApi, record, own, { needsProof: true });
           if (retention === null) return null;
           if (retention !== keepAll) for (const { vmid } of members) pruned.add(vmid);
         }

@@ -54,31 +54,21 @@ function readDefaults(api: PveSource, { storage }: PruningJob, node: string) {
   return pveApi.backupDefaults.read(api, { node, storage: storage ?? undefined });
 }
 
-/** Returns a job's retention on a node; `null` if its rules are unknown. It is assumed to prune unless it is known not to. */
-export async function readRetention(api: PveSource, job: PruningJob, node: string): Promise<string | null> {
-  const { rules, removes } = await readPruneSettings(api, job, node);
-  return removes === false ? keepAll : rules;
-}
-
-/** Like {@link readRetention}, but also `null` if it is unknown whether the job prunes. */
-export async function readCertainRetention(
+/**
+ * Returns a job's retention on a node; `null` if it is unknown.
+ *
+ * @param needsProof whether it is also unknown if the `remove` that the job inherits cannot be read. By default, the job
+ * is then assumed to prune. A job that is compared with a pruning one needs no proof if both inherit that setting.
+ */
+export async function readRetention(
   api: PveSource,
   job: PruningJob,
   node: string,
+  { needsProof = false } = {},
 ): Promise<string | null> {
   const { rules, removes } = await readPruneSettings(api, job, node);
   if (removes === false || rules === keepAll) return keepAll;
-  return removes === null ? null : rules;
-}
-
-/** Returns the retention that a pruning job is compared with. If both inherit `remove`, the other one prunes as well. */
-export function readRivalRetention(
-  api: PveSource,
-  job: PruningJob,
-  other: PruningJob,
-  node: string,
-): Promise<string | null> {
-  return (job.remove == null ? readRetention : readCertainRetention)(api, other, node);
+  return removes === null && needsProof ? null : rules;
 }
 
 /** Like {@link readRetention}, for a guest that can move: the job counts as pruning unless none of its nodes prunes. */

@@ -14,14 +14,7 @@ import { refuseIfStrict } from '../notChecked.ts';
 import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
-import {
-  includesGuest,
-  type JobGuest,
-  keepsAll,
-  type PruningJob,
-  readRetention,
-  readRivalRetention,
-} from './jobRetention.ts';
+import { includesGuest, type JobGuest, keepsAll, type PruningJob, readRetention } from './jobRetention.ts';
 import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
 
@@ -89,7 +82,7 @@ export const pruningRules = {
     for (const other of disabled) {
       const guest = guests.find((each) => includesGuest(other, each) && backupsOf(each).length > 0);
       if (guest === undefined) continue;
-      const kept = await readRivalRetention(probe.api, job, other, node);
+      const kept = await readRetention(probe.api, other, node, { needsProof: job.remove != null });
       if (keepsAtLeast(params.retention, kept ?? keepAll)) continue;
       const message = messages.wouldShorten({ ...params, guest: guestLabel(guest), other: other.id });
       return { code: 'shorter_retention', message };
@@ -181,7 +174,7 @@ async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refu
         retention === null ||
         retention.includes('keep-last') ||
         !selectionOfJob(other).all ||
-        (await readRivalRetention(probe.api, job, other, guest.node)) !== retention
+        (await readRetention(probe.api, other, guest.node, { needsProof: job.remove != null })) !== retention
       )
         differing.push(other);
     const refusal = await guardBackupJob(probe, job, differing, [guest]);

@@ -11,7 +11,7 @@ import { findSharedDirectory } from './findSharedDirectory.ts';
 import type { JobEdit } from './jobEdit.ts';
 import { planRetentionCall, withParams } from './jobEdit.ts';
 import type { JobGuest } from './jobRetention.ts';
-import { includesGuest, readRetention, readRivalRetention } from './jobRetention.ts';
+import { includesGuest, readRetention } from './jobRetention.ts';
 import { findHiddenMembers, jobRules, jobsBeside, listMembers } from './jobRules.ts';
 import type { Pruning } from './previewPruning.ts';
 import { listingNodeOf, previewPruning } from './previewPruning.ts';
@@ -146,7 +146,8 @@ async function mayKeepLess(probe: ClusterProbe, { before, after }: JobEdit): Pro
     return false;
   for (const node of nodes) {
     const next = await readRetention(probe.api, after, node);
-    const current = before && (await readRivalRetention(probe.api, after, before, node));
+    const current =
+      before && (await readRetention(probe.api, before, node, { needsProof: after.remove != null }));
     if (next === null || !keepsAtLeast(next, current ?? keepAll)) return true;
   }
   return false;
