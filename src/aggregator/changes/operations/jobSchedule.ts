@@ -1,7 +1,5 @@
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
-import { isTimeZone } from '../../../pve/calendarEvent.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { backupJobStepMessages as messages } from './backupJobs/backupJobStepMessages.ts';
 import type { StepBlocker } from './operation.ts';
@@ -27,10 +25,4 @@ export async function findScheduleBlocker(api: ClusterApi, schedule: string): Pr
     if (!(error instanceof HttpFailure) || error.httpStatus !== 400) throw error;
     return { code, message: messages.invalidSchedule({ schedule, error: error.message }) };
   }
-}
-
-/** Returns the time zone in which a node applies schedules and retentions; `null` if it cannot be read. */
-export async function readTimeZone(api: ClusterApi, node: string): Promise<string | null> {
-  const zone = (await orNull(pveApi.nodeTime.read(api, { node })))?.timezone;
-  return zone != null && isTimeZone(zone) ? zone : null;
 }

@@ -1,26 +1,12 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { redactText } from '../../../../base/redact.ts';
 import type { PrunedBackup, RetentionPreview } from '../../../../contract/intent/jobChange.ts';
-import { keepAll } from '../../../../contract/operate/retention.ts';
-import { nextOccurrence, parseCalendarEvent } from '../../../../pve/calendarEvent.ts';
-import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { BackupOwners } from '../../backupOwners/backupOwners.ts';
-import { applyRetention } from '../../guards/backups/applyRetention.ts';
+import { forecastRemovals } from '../../guards/backups/forecastRemovals.ts';
 import type { JobGuest } from '../../guards/backups/jobRetention.ts';
-import { includesGuest, readRetention } from '../../guards/backups/jobRetention.ts';
-import type { Pruning } from '../../guards/backups/previewPruning.ts';
 import type { RetentionFacts } from '../../guards/backups/retentionRules.ts';
-import { readTimeZone } from '../jobSchedule.ts';
 
-/** Extends Proxmox's preview to the next runs, each of which adds a backup before it prunes. */
-
-const forecastRuns = 30;
-
-interface Run {
-  readonly job: BackupJobRecord;
-  readonly ctime: number;
-  readonly retention: string;
-}
+/** Presents the forecast of a job's runs as the rows of its preview. */
 
 interface Forecast {
   readonly guests: RetentionPreview['guests'];
@@ -38,28 +24,13 @@ export async function forecastPruning(
   const owners = new BackupOwners(probe, prunings[0]?.node ?? '');
   let isExact = true;
   for (const pruning of prunings) {
-    const { node, storage, retention } = pruning;
+    const { node, storage } = pruning;
     const isShared = storages.some((row) => row.storage === storage && row.shared);
-    const reportedZone = await readTimeZone(probe.api, node);
-    const zone = reportedZone ?? 'UTC';
-    const runs = listRuns(after, retention, zone, nowMs);
-    const isKnown = reportedZone !== null && runs.length > 0;
-    if (runs.length === 0) runs.push({ job: after, retention, ctime: Math.ceil(nowMs / 1000) });
-    for (const job of enabled)
-      runs.push(...listRuns(job, (await readRetention(probe.api, job, node)) ?? keepAll, zone, nowMs));
-    runs.sort((a, b) => a.ctime - b.ctime);
+    const forecastOf = await forecastRemovals(probe.api, { job: after, enabled, pruning }, nowMs);
     for (const guest of pruning.guests.filter((each) => pruning.allBackupsOf(each).length > 0)) {
-      const jobs =
-        isShared || guest.node === node ? [after, ...enabled.filter((job) => includesGuest(job, guest))] : [];
-      const agrees = agreesWithProxmox(pruning, guest, zone);
-      const backups = forecastGuest(
-        pruning,
-        guest,
-        runs.filter(({ job }) => jobs.includes(job)),
-        { zone, agrees },
-      );
-      guests.push(...(await toRows(owners, guest, isShared ? null : node, backups)));
-      isExact &&= isKnown && agrees;
+      const forecast = forecastOf(guest, isShared || guest.node === node);
+      guests.push(...(await toRows(owners, guest, isShared ? null : node, forecast.backups)));
+      isExact &&= forecast.isExact;
     }
   }
   return { guests: guests.sort((a, b) => a.vmid - b.vmid), isExact };
@@ -90,54 +61,4 @@ async function toRows(
       backups,
     };
   });
-}
-
-function listRuns(job: BackupJobRecord, retention: string, zone: string, nowMs: number): Run[] {
-  const event = parseCalendarEvent(job.schedule ?? '');
-  const runs: Run[] = [];
-  let atMs = event && nextOccurrence(event, zone, nowMs);
-  while (event !== null && atMs !== null && runs.length < forecastRuns) {
-    runs.push({ job, retention, ctime: atMs / 1000 });
-    atMs = nextOccurrence(event, zone, atMs);
-  }
-  return runs;
-}
-
-/** A backup server prunes in its own time zone, which its clients cannot read. */
-function agreesWithProxmox({ backupsOf, retention }: Pruning, guest: JobGuest, zone: string): boolean {
-  const backups = backupsOf(guest);
-  const kept = new Set(applyRetention(backups, retention, zone));
-  return backups.every((backup) => kept.has(backup) === (backup.mark === 'keep'));
-}
-
-/** The runs of other jobs count toward the next run of this one. */
-function forecastGuest(
-  pruning: Pruning,
-  guest: JobGuest,
-  runs: readonly Run[],
-  { zone, agrees }: { readonly zone: string; readonly agrees: boolean },
-): PrunedBackup[] {
-  const existing = new Set(pruning.backupsOf(guest));
-  const removals = new Map<string, Pick<PrunedBackup, 'removed_by_run' | 'removed_at'>>();
-  let remaining: { readonly ctime: number }[] = [...existing];
-  let runNumber = 1;
-  for (const { job, ctime, retention } of runs) {
-    if (existing.size === 0 || runNumber > forecastRuns) break;
-    remaining = applyRetention([...remaining, { ctime }], retention, zone);
-    const kept = new Set(remaining);
-    for (const backup of existing) {
-      if (kept.has(backup) && (agrees || backup.mark === 'keep')) continue;
-      existing.delete(backup);
-      removals.set(backup.volid, { removed_by_run: runNumber, removed_at: ctime });
-    }
-    if (job.id === pruning.job) runNumber += 1;
-  }
-  return pruning.allBackupsOf(guest).map(({ volid, ctime, mark }) => ({
-    volume: volid,
-    created_at: ctime,
-    mark,
-    removed_by_run: null,
-    removed_at: null,
-    ...removals.get(volid),
-  }));
 }

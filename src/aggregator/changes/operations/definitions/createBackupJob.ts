@@ -11,6 +11,7 @@ import type { ClusterApi } from '../../clusterAccess.ts';
 import { jobIdOf, planNewRetentionCall, toNewJob } from '../../guards/backups/jobEdit.ts';
 import { includesGuest, readWorstRetention } from '../../guards/backups/jobRetention.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readTimeZone } from '../../probe/readTimeZone.ts';
 import { backupJobStepMessages as messages } from '../backupJobs/backupJobStepMessages.ts';
 import {
   editsBackupJob,
@@ -24,7 +25,7 @@ import {
 } from '../backupJobs/jobChecks.ts';
 import { readCompression } from '../backupSettings.ts';
 import { guestOperation } from '../guestOperation.ts';
-import { findScheduleBlocker, readNextRuns, readTimeZone } from '../jobSchedule.ts';
+import { findScheduleBlocker, readNextRuns } from '../jobSchedule.ts';
 import { listStorages } from '../storageChoices.ts';
 import { selectionChange } from './addToBackupJob.ts';
 
