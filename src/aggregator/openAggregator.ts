@@ -18,6 +18,7 @@ import type { CopySources } from './changes/clusterAccess.ts';
 import { readOutageInputs } from './changes/guards/nodes/readOutageInputs.ts';
 import { OwnerSurvey } from './changes/ownerSurvey/ownerSurvey.ts';
 import { FleetMacReader, readClaimedMacs } from './changes/restore/fleetMacs.ts';
+import { readNamedBackups } from './changes/restore/namedBackups.ts';
 import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
 import { readLastKnownMacs } from './collect/details/lastKnownMacs.ts';
@@ -138,6 +139,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       readMonitoredClusters: (): ReturnType<typeof readMonitoredClusters> =>
         readMonitoredClusters(clusters.intentClusters, collector, backups.sources.inventory, key),
       readClaimedMacs: () => readClaimedMacs(store?.runs, key),
+      readNamedBackups: async () => (store === null ? [] : readNamedBackups(store, key)),
       readLostVmids: (): Promise<number[]> => readLostVmids(collector, backups.sources.inventory, key),
     }),
     input.clients,

@@ -23,6 +23,13 @@ export interface WorkInProgress {
   readonly migrations: readonly ActiveMigration[];
 }
 
+/** A backup that an open request or an unfinished run will restore. */
+export interface NamedBackup {
+  readonly volume: string;
+  /** `null` for the work of another cluster, which the caller may not be allowed to view. */
+  readonly by: { readonly request: number } | { readonly run: string } | null;
+}
+
 /** The MAC addresses of a guest, in uppercase. */
 export interface MacOwner {
   /** `null` for a guest of another cluster, which the caller may not be allowed to view. */
@@ -97,6 +104,8 @@ export interface ClusterApi {
   readMonitoredClusters?(): Promise<readonly MonitoredCluster[] | null>;
   /** Returns the open approval request of a guest. Rejects if the store fails. */
   findOpenRequest?(vmid: number): Promise<ApprovalRequestRecord | null | undefined>;
+  /** Returns the backups that the work of all clusters will restore. Rejects if the store fails. */
+  readNamedBackups?(): Promise<readonly NamedBackup[]>;
   readonly copySources?: CopySources;
   /** Whether a message may name another cluster. Only set if the message goes to the caller alone. */
   readonly canView?: ((cluster: string) => boolean) | undefined;

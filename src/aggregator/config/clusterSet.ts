@@ -24,6 +24,7 @@ type StoreAccess = (
   | 'readFleetMacs'
   | 'readMonitoredClusters'
   | 'readClaimedMacs'
+  | 'readNamedBackups'
   | 'readStorageConditions'
 >;
 

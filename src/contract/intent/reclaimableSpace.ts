@@ -52,6 +52,13 @@ export const requestVolumeSchema = lazyObject(() => ({
   ...deletableFields(),
   state: openEnum(['requested', 'deleting', 'deleted', 'kept']).describe('What has happened to it.'),
   message: lenientText.describe('Why it was kept, or why the result is unknown.'),
+  kept_count: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'For an `old_backup`, how many backups the request leaves to its guest. The execution never leaves fewer.',
+    ),
 }));
 export type RequestVolume = z.infer<typeof requestVolumeSchema>;
 

@@ -33,8 +33,9 @@ export async function createVolumeRequest(
   const ids = [...new Set(input.volumes)];
   const subject = await scanStorage(cluster, input, options.clock.now(), async (scan) => {
     const volumes: RequestVolume[] = [];
+    const requested = ids.map((volume) => ({ volume }));
     for (const volume of ids) {
-      const offer = await checkVolume(scan, { volume }, input.old_backups === true);
+      const offer = await checkVolume({ ...scan, requested }, { volume }, input.old_backups === true);
       if (typeof offer === 'string')
         throw notCreated('volume_not_deletable', messages.cannotDelete({ volume, reason: offer }));
       volumes.push(requestVolumeSchema.parse({ ...offer, state: 'requested' }));

@@ -29,7 +29,7 @@ import {
   readStorageStatus,
 } from '../../collect/placement/nodeReads.ts';
 import { StartEvidence } from '../../collect/startability/startEvidence.ts';
-import type { ClusterApi, FleetMacs } from '../clusterAccess.ts';
+import type { ClusterApi, FleetMacs, NamedBackup } from '../clusterAccess.ts';
 import { readUnconfirmedVmids } from './backedUpVmids.ts';
 import { type ClusterFacts, type StorageFacts, toClusterFacts } from './clusterFacts.ts';
 import {
@@ -159,6 +159,11 @@ export class ClusterProbe {
       'MACs',
       async () => this.api.readFleetMacs?.() ?? { owners: [], unknownVmids: [null] },
     );
+  }
+
+  /** Returns the backups that open requests and unfinished runs will restore. Rejects if the store fails. */
+  namedBackups(): Promise<readonly NamedBackup[]> {
+    return this.#memoize('named backups', async () => this.api.readNamedBackups?.() ?? []);
   }
 
   /** Returns the VMIDs that have backups, each with one of their storages. Rejects with `HttpFailure`. */

@@ -1,15 +1,20 @@
 import { createHash } from 'node:crypto';
 import { shellLine } from '../../../base/shellLine.ts';
-import type { DeletableVolume, KeptVolume } from '../../../contract/intent/reclaimableSpace.ts';
+import type {
+  DeletableVolume,
+  KeptVolume,
+  RequestVolume,
+} from '../../../contract/intent/reclaimableSpace.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
 import type { Ruling } from '../guards/volumes/diskRules.ts';
+import { countKept, findVolumeNeed } from '../guards/volumes/neededVolumes.ts';
 import { judgeOldBackup } from '../guards/volumes/oldBackupRules.ts';
 import type { StorageScan } from '../guards/volumes/storageScan.ts';
 import { guardVolumeDeletion } from '../guards/volumes/volumeRules.ts';
 import { isDisk } from '../guards/volumes/volumeUsers.ts';
 
 /** A volume that can be deleted. A detached disk is deleted through its `entry`. */
-export type Offer = DeletableVolume & Pick<Ruling, 'entry'>;
+export type Offer = DeletableVolume & Pick<Ruling, 'entry'> & Pick<RequestVolume, 'kept_count'>;
 
 /**
  * Decides whether a volume can be deleted, for the list, the request, the approval and the execution. Returns `null` if it
@@ -26,7 +31,8 @@ export async function judgeVolume(
   const mayBeOld = includesOldBackups && unused?.obstacle !== null;
   const ruling = (mayBeOld ? await judgeOldBackup(scan, row) : null) ?? unused;
   if (ruling === null) return null;
-  const { category, obstacle, origin, entry } = ruling;
+  const { category, origin, entry } = ruling;
+  const obstacle = ruling.obstacle ?? (await findVolumeNeed(scan, row, ruling));
   const fields = { volume: row.volid, category, vmid: row.vmid, size_bytes: row.size, created_at: row.ctime };
   if (obstacle !== null) {
     const code = obstacle.code
@@ -51,6 +57,7 @@ export async function judgeVolume(
           ? shellLine`pvesm free ${row.volid}`
           : shellLine`${entry.kind === 'qemu' ? 'qm' : 'pct'} set ${entry.vmid} --delete ${entry.key}`,
     ...(entry && { entry }),
+    ...(scan.requested && { kept_count: await countKept(scan, row, ruling) }),
   };
 }
 

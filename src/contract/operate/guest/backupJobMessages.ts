@@ -33,6 +33,9 @@ export const backupJobMessages = defineMessages('backupJobOperation', {
   enableProgress: 'Enabling the backup job of',
   protectProgress: 'Protecting the older backups with the VMID of',
   protectStorageOption: 'Storage on which other guests have backups with this VMID.',
+  protectBackupOption:
+    "Volume ID of one backup with this VMID to protect, instead of the other guests' backups.",
+  backupProtected: '{backup} is protected.',
   protected: "The other guests' backups on {storage} are protected.",
   nothingToProtect: 'No other guest needs an unprotected backup with this VMID on {storage}.',
   added: 'The backup job {job} includes the guest.',

@@ -2,7 +2,7 @@ import { noEffects } from '../effects.ts';
 import { backupJobMessages as messages } from './backupJobMessages.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 
-/** Protects the backups that other guests have under a guest's VMID, so that no retention removes them. */
+/** Protects the backups that other guests have under a guest's VMID, or one named backup, so that no retention removes them. */
 export const protectBackups = declareGuestOperation({
   title: 'Protect Backups',
   commandTitle: 'Protect Backups of Earlier Guests',
@@ -11,12 +11,17 @@ export const protectBackups = declareGuestOperation({
   command: 'proxbox.guest.protectBackups',
   menu: null,
   privileges: ['VM.Backup'],
-  options: { storage: { type: 'text', description: messages.protectStorageOption() } },
+  options: {
+    storage: { type: 'text', description: messages.protectStorageOption() },
+    backup: { type: 'text', description: messages.protectBackupOption(), isOptional: true },
+  },
   supportsTemplates: true,
   ignoredLocks: 'any',
   confirmsWithNotes: true,
-  successMessage: messages.protected,
-  noOpMessage: messages.nothingToProtect,
+  successMessage: ({ storage, backup }) =>
+    backup === undefined ? messages.protected({ storage }) : messages.backupProtected({ backup }),
+  noOpMessage: ({ storage, backup }) =>
+    backup === undefined ? messages.nothingToProtect({ storage }) : messages.backupProtected({ backup }),
   effects: noEffects,
   call: {
     method: 'PUT',

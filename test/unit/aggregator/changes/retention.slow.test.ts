@@ -14,13 +14,17 @@ import {
   executeDeletion,
   finishDeletion,
   listReclaimable,
+  requestsPath,
   startDeletion,
 } from '../../../support/alarmLifecycle/freeSpace.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import {
   addDailyBackups,
   approveJobChange,
+  backupsOn,
+  damageNewest,
   previewRetention,
+  requestOverwrite,
 } from '../../../support/alarmLifecycle/retention.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
@@ -48,11 +52,8 @@ describe('the retention of a backup job', () => {
   });
   afterEach(() => site.dispose());
 
-  const backups = () =>
-    site.actualState.volumes
-      .listByStorage('sim-n01', 'nas')
-      .filter(({ backup }) => backup)
-      .sort((a, b) => a.ctime - b.ctime);
+  const backups = () => backupsOn(site);
+  const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
   const protectOldest = (isProtected: boolean) => Object.assign(backups()[0]?.backup ?? {}, { isProtected });
   const apply = async (change: Parameters<typeof approveJobChange>[1]) => {
     const { state, error } = await executeDeletion(site, await approveJobChange(site, change));
@@ -136,7 +137,6 @@ describe('the retention of a backup job', () => {
   });
 
   it('thins out backups only on demand, and keeps the one that has become the newest', async () => {
-    const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
     await perform(site, [deleteBackups(100), backUp, backUp, backUp, backUp]);
     const ordinary = await listReclaimable(site, 'nas', null);
     assert.ok(ordinary.volumes.every(({ category }) => category !== 'old_backup'));
@@ -150,6 +150,88 @@ describe('the retention of a backup job', () => {
     for (const backup of newer) site.actualState.volumes.free(backup);
     await executeDeletion(site, request);
     assert.deepEqual(backups(), [third]);
+  });
+
+  const approveThinning = async (count: number, retention: string) => {
+    await perform(site, [deleteBackups(100), ...Array.from({ length: count }, () => backUp)]);
+    return approveDeletion(site, await listReclaimable(site, 'nas', null, 'sim', retention));
+  };
+
+  it('leaves as many backups as a thinning has shown, although the kept ones were deleted', async () => {
+    const request = await approveThinning(5, 'keep-last=2');
+    const [, second, third, ...kept] = backups();
+    for (const backup of kept) site.actualState.volumes.free(backup);
+    await executeDeletion(site, request);
+    assert.deepEqual(backups(), [second, third]);
+  });
+
+  it('keeps the backup of an overwrite that was requested after the thinning', async () => {
+    const request = await approveThinning(3, 'keep-last=1');
+    const [oldest, , newest] = backups();
+    await perform(site, requestOverwrite());
+    await executeDeletion(site, request);
+    assert.deepEqual(backups(), [oldest, newest]);
+  });
+
+  it('is not set while its next run would remove the backup of a later overwrite', async () => {
+    const request = await approveJobChange(site, { job, retention: 'keep-last=2' });
+    await perform(site, requestOverwrite());
+    assert.equal(JSON.parse((await startDeletion(site, request)).body).reason, 'backup_needed');
+    assert.equal(site.actualState.backupJobs[0]?.retention, 'keep-all=1');
+  });
+
+  it('is set only once the last usable backup is protected, as its refusal advises', async () => {
+    await perform(site, [deleteBackups(100), backUp, backUp, backUp]);
+    const request = await approveJobChange(site, { job, retention: 'keep-last=3' });
+    await perform(site, damageNewest(2));
+    assert.partialDeepStrictEqual(await site.request('GET', `${requestsPath}/${request.id}/comparison`), {
+      live: 'changed',
+    });
+    const { reason, detail } = JSON.parse((await startDeletion(site, request)).body);
+    assert.equal(reason, 'backup_needed');
+    const [, vmid, storage, backup] =
+      /protect-backups (\d+) --storage (\S+) --backup ([^"]+)/.exec(detail) ?? [];
+    const run = await operate(site, [
+      { verb: 'protect_backups', vmid: Number(vmid), options: { storage, backup } },
+    ]);
+    assert.partialDeepStrictEqual(run.results, [{ status: 'succeeded' }]);
+    assert.deepEqual(
+      backups().map((each) => each.backup?.isProtected),
+      [true, false, false],
+    );
+    assert.equal((await executeDeletion(site, request)).state, 'succeeded');
+  });
+
+  it('protects no backup that the guest does not have', async () => {
+    const options = { storage: 'nas', backup: backups()[0]?.volid.replace('-100-', '-101-') };
+    const run = await operate(site, [{ verb: 'protect_backups', vmid: 100, options }]);
+    assert.partialDeepStrictEqual(run.results, [{ status: 'failed', reason: 'backup_not_found' }]);
+  });
+
+  it('shows what a guest on another node will lose when it returns', async () => {
+    await perform(site, setBackupJob({ node: 'sim-n02' }));
+    assert.partialDeepStrictEqual(await previewRetention(site, { job, retention: 'keep-last=2' }), {
+      needs_approval: true,
+      guests: [{ vmid: 100, kept: 1, removed: 19 }],
+    });
+  });
+
+  it('is not set if the job is edited during the last preview', async () => {
+    const request = await approveJobChange(site, { job, retention: 'keep-last=2' });
+    const { leases } = site.store;
+    const claim = leases.claim.bind(leases);
+    // The last preview is made under the lease, and has read the job before it reads the backups.
+    leases.claim = (...call) => {
+      if (call[0].startsWith('backupJobs'))
+        site.responseEdits.set('prunePreview', (rows) => {
+          Object.assign(site.actualState.backupJobs[0] ?? {}, { storage: 'pbs' });
+          site.actualState.revision += 1;
+          return rows;
+        });
+      return claim(...call);
+    };
+    assert.equal(JSON.parse((await startDeletion(site, request)).body).reason, 'job_busy');
+    assert.partialDeepStrictEqual(site.actualState.backupJobs, [{ storage: 'pbs', retention: 'keep-all=1' }]);
   });
 
   it('is missed on a filling share, but not on a backup server that may prune by itself', async () => {
@@ -179,7 +261,6 @@ describe('the retention of a backup job', () => {
   });
 
   it('keeps the newest test-restored backup when it thins out the others', async () => {
-    const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
     await perform(site, [deleteBackups(100), backUp, backUp, backUp, backUp]);
     const [first, second, , newest] = backups();
     for (const [index, backup] of [second, first].entries()) {

@@ -10,6 +10,7 @@ import type {
 } from '../../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
+import { backupNeededCode } from '../../guards/backups/findNeededBackup.ts';
 import type { JobEdit, RetentionCall } from '../../guards/backups/jobEdit.ts';
 import { expectedSettingsOf } from '../../guards/backups/jobEdit.ts';
 import type { IntentActor } from '../../intentActor.ts';
@@ -130,7 +131,9 @@ export class JobRequests {
       return { ...unknown, liveState: 'same', isSignificant: false, message: messages.unchanged() };
     } catch (error) {
       if (!(error instanceof ChangeRejectedError)) throw error;
-      const hasChanged = ['job_changed', 'job_unknown', 'backups_changed'].includes(error.reason);
+      const hasChanged = ['job_changed', 'job_unknown', 'backups_changed', backupNeededCode].includes(
+        error.reason,
+      );
       return {
         ...unknown,
         message: error.detail,

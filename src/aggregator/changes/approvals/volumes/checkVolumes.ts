@@ -48,7 +48,9 @@ export function withRowCheck<Result>(
   return record.kind === 'drill'
     ? work((row) => checkCopy(cluster, row, nowMs))
     : scanStorage(cluster, { storage, node }, nowMs, (scan) =>
-        work((row) => checkVolume(scan, row, row.category === 'old_backup')),
+        work((row) =>
+          checkVolume({ ...scan, requested: record.volumes }, row, row.category === 'old_backup'),
+        ),
       );
 }
 

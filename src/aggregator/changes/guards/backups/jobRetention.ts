@@ -32,6 +32,12 @@ export function includesGuest(job: BackupJobRecord, guest: JobGuest): boolean {
   return (job.node ?? guest.node) === guest.node && isSelected(selectionOfJob(job), guest);
 }
 
+/** Returns whether a job selects a guest on any node. A job for one node prunes a guest's backups as soon as it moves there. */
+export function mayIncludeGuest({ nodes }: ClusterFacts, job: BackupJobRecord, guest: JobGuest): boolean {
+  const node = nodes.find(({ name }) => name === job.node)?.name ?? guest.node;
+  return includesGuest(job, { ...guest, node });
+}
+
 /** The settings that decide what a job removes on one node. Each is `null` if it is unknown. */
 interface PruneSettings {
   readonly rules: string | null;

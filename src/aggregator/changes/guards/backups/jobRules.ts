@@ -1,4 +1,3 @@
-import { groupBy } from '../../../../base/groupBy.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { Effect } from '../../../../contract/operate/effects.ts';
 import { keepAll, keepsAtLeast } from '../../../../contract/operate/retention.ts';
@@ -8,19 +7,28 @@ import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
 import { listsAllGuests } from '../../preflight/volumeUse.ts';
+import type { ClusterFacts } from '../../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { guardMessages } from '../guardMessages.ts';
 import { refuseIfStrict } from '../notChecked.ts';
 import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
+import { findNeededBackup } from './findNeededBackup.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
-import { includesGuest, type JobGuest, keepsAll, type PruningJob, readRetention } from './jobRetention.ts';
-import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
+import {
+  includesGuest,
+  type JobGuest,
+  keepsAll,
+  mayIncludeGuest,
+  type PruningJob,
+  readRetention,
+} from './jobRetention.ts';
+import { listPlaces, type Pruning, previewPruning } from './previewPruning.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
 
 interface JobFacts {
   readonly probe: ClusterProbe;
-  readonly job: PruningJob | BackupJobRecord;
+  readonly job: BackupJobRecord;
   readonly guests: readonly JobGuest[];
   /** The other jobs that may write to its storage. */
   readonly enabled: readonly BackupJobRecord[];
@@ -32,7 +40,10 @@ export const jobRules = {
   sharedDirectory: ({ probe, job, guests }) => findSharedDirectory(probe.api, job, guests),
   async sharedRetention({ probe, job, guests, enabled }) {
     for (const other of enabled) {
-      const guest = guests.find((each) => includesGuest(other, each));
+      // Jobs for different nodes never back up a guest at the same time.
+      const guest = guests.find(
+        (each) => (job.node ?? each.node) === each.node && includesGuest(other, each),
+      );
       if (guest === undefined || (await bothKeepAll(probe, job, other, guest))) continue;
       const message = messages.sharedRetention({ other: other.id, guest: guestLabel(guest) });
       return { code: 'shared_retention', message };
@@ -50,8 +61,9 @@ export const jobRules = {
   },
   async pruning(facts): Promise<Refusal | null> {
     const { probe, job, guests } = facts;
-    const cluster = await probe.facts();
-    for (const [node, members] of groupBy(guests, (guest) => listingNodeOf(cluster, job, guest))) {
+    // Guests must be able to get a job while another node is down.
+    const places = listPlaces(await probe.facts(), job, guests, { skipsUnavailable: true });
+    for (const [node, members] of places) {
       const pruning = await previewPruning(probe.api, job, node, members);
       if (pruning === null) continue;
       const refusal = 'code' in pruning ? pruning : await firstRefusal(pruningRules, { ...facts, pruning });
@@ -65,7 +77,7 @@ export const jobRules = {
 export const pruningRules = {
   // Enabling a job also affects the guests that the caller could not list.
   async membersHidden({ probe, job, guests }) {
-    if (!('enabled' in job) || job.enabled !== false) return null;
+    if (job.enabled !== false) return null;
     return findHiddenMembers(probe, job, guests);
   },
   otherGuestsBackups: ({ probe, pruning }) => findExposedBackups(probe, pruning),
@@ -89,6 +101,7 @@ export const pruningRules = {
     }
     return null;
   },
+  stillNeeded: (facts) => findNeededBackup(facts.probe, facts),
 } satisfies Rules<JobFacts & { readonly pruning: Pruning }>;
 
 /** Refuses a job that may select more guests than the listed ones. */
@@ -105,12 +118,17 @@ export async function findHiddenMembers(
   return seesAll ? null : { code, message: messages.membersHidden({ job: job.id }) };
 }
 
-/** Returns the guests that a job selects. */
-export async function listMembers(probe: ClusterProbe, job: BackupJobRecord): Promise<JobGuest[]> {
-  return [...(await probe.facts()).guests.values()]
+/** Returns the guests that a job selects on any node, and so those whose backups it can remove. */
+export function listSelected(facts: ClusterFacts, job: BackupJobRecord): JobGuest[] {
+  return [...facts.guests.values()]
     .map((guest) => ({ ...guest, node: guest.node ?? '' }))
-    .filter((guest) => includesGuest(job, guest))
+    .filter((guest) => mayIncludeGuest(facts, job, guest))
     .sort((a, b) => a.vmid - b.vmid);
+}
+
+/** Returns the guests that a job would back up now. */
+export async function listMembers(probe: ClusterProbe, job: BackupJobRecord): Promise<JobGuest[]> {
+  return listSelected(await probe.facts(), job).filter((guest) => includesGuest(job, guest));
 }
 
 /** Returns why a job must not start to back up a guest, and so to prune its backups. Rejects with `HttpFailure`. */
@@ -124,12 +142,17 @@ export async function guardScheduledBackups(
   const jobs = await pveApi.backupJobs.readAll(probe.api);
   const job = jobs.find(({ id }) => id === by.job);
   if (job === undefined) return null;
-  return guardBackupJob(probe, job, jobs, job.enabled === false ? await listMembers(probe, job) : [guest]);
+  return guardBackupJob(
+    probe,
+    job,
+    jobs,
+    job.enabled === false ? listSelected(await probe.facts(), job) : [guest],
+  );
 }
 
 function guardBackupJob(
   probe: ClusterProbe,
-  job: JobFacts['job'],
+  job: BackupJobRecord,
   allJobs: readonly BackupJobRecord[],
   guests: readonly JobGuest[],
 ): Promise<Refusal | null> {
@@ -165,7 +188,7 @@ async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refu
   // The jobs of one pool already share their retention for all of its guests.
   const others = jobs.filter(({ pool }) => pool !== guest.pool);
   for (const job of jobs.filter(({ pool }) => pool === guest.pool)) {
-    if (job.enabled === false || job.dumpdir || !includesGuest(job, guest)) continue;
+    if (job.enabled === false || job.dumpdir || !mayIncludeGuest(await probe.facts(), job, guest)) continue;
     // A job for all guests beside one for a pool is a common setup, which is accepted if they keep the same periods.
     const retention = await readRetention(probe.api, job, guest.node);
     const differing: BackupJobRecord[] = [];

@@ -24,15 +24,45 @@ export interface Pruning {
   allBackupsOf: Pruning['backupsOf'];
 }
 
-/** Returns the node that can list a guest's backups: its own, or else one that shares the job's storage. */
+/** Returns the node that can list a guest's backups: the one that runs the job, or else one that shares its storage. */
 export function listingNodeOf({ storages, nodes }: ClusterFacts, job: PruningJob, guest: JobGuest): string {
   const isOnline = (node: string): boolean =>
     nodes.some(({ name, online }) => name === node && online !== false);
-  if (isOnline(guest.node)) return guest.node;
+  const runner = nodes.find(({ name }) => name === job.node)?.name ?? guest.node;
+  if (isOnline(runner)) return runner;
   return (
     storages.find((row) => row.storage === job.storage && row.shared && row.available && isOnline(row.node))
-      ?.node ?? guest.node
+      ?.node ?? runner
   );
+}
+
+/**
+ * Returns the guests whose backups each node must list. On a local storage, the job also prunes what a guest has left on
+ * another node, as soon as the guest returns there.
+ *
+ * @param skipsUnavailable whether to omit such a node while its storage is not available.
+ */
+export function listPlaces(
+  facts: ClusterFacts,
+  job: PruningJob,
+  guests: readonly JobGuest[],
+  { skipsUnavailable = false } = {},
+): Map<string, readonly JobGuest[]> {
+  const rows = facts.storages.filter(
+    ({ storage, node }) => storage === (job.storage ?? 'local') && node === (job.node ?? node),
+  );
+  const reachable = rows.find(({ available }) => available)?.node;
+  const nodeOf = (guest: JobGuest): string => {
+    const node = listingNodeOf(facts, job, guest);
+    const hasStorage = job.storage === null || rows.some((row) => row.node === node);
+    return hasStorage ? node : (reachable ?? node);
+  };
+  const places = new Map<string, readonly JobGuest[]>(groupBy(guests, nodeOf));
+  for (const { node, shared, available } of guests.length === 0 ? [] : rows) {
+    const isOnline = facts.nodes.some(({ name, online }) => name === node && online !== false);
+    if (!shared && (!skipsUnavailable || (available && isOnline))) places.set(node, guests);
+  }
+  return places;
 }
 
 /** Reads Proxmox's preview. Returns `null` if the job keeps everything, and a blocker if the preview cannot be read. */

@@ -30,6 +30,8 @@ export const pruningMessages = defineMessages('pruning', {
     'The retention {retention} would in time remove backups that {guest} already has on {storage}, so it needs an approved request. Request the job, or create it without a retention.',
   needsApproval:
     'The retention {retention} can remove backups that {guest} has on {storage}, so it needs an approved request. Create one with "proxbox set-retention".',
+  hiddenNotPreviewed:
+    'It was not checked what the job {job} would remove of guests that the token cannot see.',
   jobGone: 'The job {job} no longer exists. Choose another job.',
   membersHidden:
     'The job {job} may remove backups of guests that the token cannot see. Grant it VM.Audit on /vms.',

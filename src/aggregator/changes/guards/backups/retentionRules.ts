@@ -1,20 +1,27 @@
-import { groupBy } from '../../../../base/groupBy.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import { keepAll, keepsAtLeast, ownRetention } from '../../../../contract/operate/retention.ts';
+import {
+  keepAll,
+  keepCounts,
+  keepsAtLeast,
+  normalizeRetention,
+  ownRetention,
+} from '../../../../contract/operate/retention.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { refuseIfStrict, toSeeAllGuests } from '../notChecked.ts';
 import type { Refusal, Rules } from '../rules.ts';
 import { firstRefusal } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
+import { findNeededBackup } from './findNeededBackup.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
 import type { JobEdit } from './jobEdit.ts';
 import { planRetentionCall, withParams } from './jobEdit.ts';
 import type { JobGuest } from './jobRetention.ts';
-import { includesGuest, readRetention } from './jobRetention.ts';
-import { findHiddenMembers, jobRules, jobsBeside, listMembers } from './jobRules.ts';
+import { mayIncludeGuest, readRetention } from './jobRetention.ts';
+import { findHiddenMembers, jobRules, jobsBeside, listSelected } from './jobRules.ts';
 import type { Pruning } from './previewPruning.ts';
-import { listingNodeOf, previewPruning } from './previewPruning.ts';
+import { listPlaces, previewPruning } from './previewPruning.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
 
 /** The rules for a job that gets a retention. Functions reject with `HttpFailure`. */
@@ -22,8 +29,9 @@ import { pruningMessages as messages } from './pruningMessages.ts';
 /** What a change of a job puts at risk. */
 export interface RetentionFacts extends JobEdit, ReturnType<typeof jobsBeside> {
   readonly probe: ClusterProbe;
+  /** The guests that the job selects, on any node. */
   readonly members: readonly JobGuest[];
-  /** The guests that the job starts to back up. */
+  /** Those that it did not select before. */
   readonly added: readonly JobGuest[];
   /** Those, and the guests of which it will keep less. */
   readonly affected: readonly JobGuest[];
@@ -40,13 +48,30 @@ export const retentionRules = {
     affected.length === 0 ? null : findSharedDirectory(probe.api, after, affected),
   sharedRetention: (facts) => jobRules.sharedRetention({ ...facts, job: facts.after, guests: facts.added }),
   poolHidden: (facts) => jobRules.poolHidden({ ...facts, job: facts.after, guests: facts.affected }),
-  membersHidden: ({ probe, after, members, keepsLess }) =>
-    keepsLess && findHiddenMembers(probe, after, members),
-  previewUnread: ({ affected, unread }) => affected.length > 0 && unread,
+  async membersHidden({ probe, before, after, members, keepsLess }) {
+    if (!keepsLess && !mayDisplace({ before, after })) return null;
+    const refusal = await findHiddenMembers(probe, after, members);
+    if (keepsLess || refusal === null) return refusal;
+    const text = messages.hiddenNotPreviewed({ job: after.id });
+    return refuseIfStrict(probe.api, {
+      code: refusal.code,
+      text,
+      needs: { ...toSeeAllGuests, ...(after.pool && { 'Pool.Audit': `/pool/${after.pool}` }) },
+    });
+  },
+  previewUnread: ({ affected, unread, ...edit }) => (affected.length > 0 || mayDisplace(edit)) && unread,
   async otherGuestsBackups({ probe, prunings, affected }) {
     for (const pruning of prunings) {
       const guests = pruning.guests.filter((guest) => affected.includes(guest));
       const refusal = await findExposedBackups(probe, { ...pruning, guests });
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  },
+  async stillNeeded({ probe, after, enabled, prunings, affected }) {
+    for (const pruning of prunings) {
+      const guests = pruning.guests.filter((guest) => affected.includes(guest));
+      const refusal = await findNeededBackup(probe, { job: after, enabled, pruning: { ...pruning, guests } });
       if (refusal !== null) return refusal;
     }
     return null;
@@ -94,12 +119,15 @@ export async function readRetentionFacts(
   jobs: readonly BackupJobRecord[],
 ): Promise<RetentionFacts> {
   const { before, after } = edit;
-  const members = await listMembers(probe, after);
+  const cluster = await probe.facts();
+  const members = listSelected(cluster, after);
   const isResumed = before?.enabled === false && after.enabled !== false;
   const previous = isResumed ? undefined : before;
-  const added = members.filter((guest) => previous === undefined || !includesGuest(previous, guest));
+  const added = members.filter(
+    (guest) => previous === undefined || !mayIncludeGuest(cluster, previous, guest),
+  );
   const previews: (Pruning | Refusal)[] = [];
-  for (const [node, guests] of await listPlaces(probe, after, members)) {
+  for (const [node, guests] of listPlaces(cluster, after, members)) {
     const preview = await previewPruning(probe.api, after, node, guests);
     if (preview !== null) previews.push(preview);
   }
@@ -117,6 +145,14 @@ export async function readRetentionFacts(
     prunings,
     unread: previews.find((preview) => 'code' in preview),
   };
+}
+
+/** Returns whether a job gets several rules that it did not have, so that only {@link removesMore} can rule out a loss. */
+function mayDisplace({ before, after }: JobEdit): boolean {
+  const [current, next] = [before, after].map((job) =>
+    normalizeRetention((job && ownRetention(job)) ?? keepAll),
+  );
+  return next !== current && keepCounts(next ?? keepAll).size > 1;
 }
 
 /** Even a further rule can remove more: a week that spans two months displaces the last backup of the first. */
@@ -151,28 +187,4 @@ async function mayKeepLess(probe: ClusterProbe, { before, after }: JobEdit): Pro
     if (next === null || !keepsAtLeast(next, current ?? keepAll)) return true;
   }
   return false;
-}
-
-/**
- * Returns the guests whose backups each node must list. On a local storage, the job also prunes what a guest has left on
- * another node, as soon as the guest returns there.
- */
-export async function listPlaces(
-  probe: ClusterProbe,
-  job: BackupJobRecord,
-  guests: readonly JobGuest[],
-): Promise<Map<string, readonly JobGuest[]>> {
-  const facts = await probe.facts();
-  const rows = facts.storages.filter(
-    ({ storage, node }) => storage === (job.storage ?? 'local') && node === (job.node ?? node),
-  );
-  const reachable = rows.find(({ available }) => available)?.node;
-  const nodeOf = (guest: JobGuest): string => {
-    const node = listingNodeOf(facts, job, guest);
-    const hasStorage = job.storage === null || rows.some((row) => row.node === node);
-    return hasStorage ? node : (reachable ?? node);
-  };
-  const places = new Map<string, readonly JobGuest[]>(groupBy(guests, nodeOf));
-  for (const { node, shared } of rows) if (!shared && guests.length > 0) places.set(node, guests);
-  return places;
 }

@@ -8,6 +8,7 @@ import { toGuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { pendingKeys } from '../../../../pve/guestPending.ts';
 import { attempts } from '../../../collect/tasks/lifecycleTasks.ts';
 import type { Task } from '../../probe/taskHistory.ts';
+import type { Removal } from '../backups/neededRules.ts';
 import { firstRefusal, type Rules } from '../rules.ts';
 import { findLeftoverObstacle } from './leftoverRules.ts';
 import { keepReasons as reasons } from './spaceScanMessages.ts';
@@ -24,6 +25,8 @@ export interface Ruling {
   /** Identifies the guest that it came from. */
   readonly origin?: unknown;
   readonly entry?: GuestAddress & { readonly key: string; readonly digest: string };
+  /** Set for a backup that is compared with those of an existing guest. */
+  readonly holder?: Pick<Removal, 'readBackups' | 'isOfDeletedGuest'>;
 }
 
 interface DetachedDisk {

@@ -12,6 +12,7 @@ import { deletionAfter } from '../../../collect/vmids/vmidTimeline.ts';
 import type { Owner } from '../../backupOwners/backupOwners.ts';
 import { readGuestEvidence } from '../../backupOwners/readSubject.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
+import type { GuestBackups } from '../backups/neededRules.ts';
 import type { Rules } from '../rules.ts';
 import { firstRefusal } from '../rules.ts';
 import type { Ruling } from './diskRules.ts';
@@ -27,36 +28,14 @@ interface OldBackup {
   readonly guest: GuestFacts;
 }
 
-/** The backups that a guest must keep on the scanned storage. */
-interface Essentials {
-  readonly usable: PveVolume | undefined;
-  readonly tested: PveVolume | undefined;
-  readonly verified: PveVolume | undefined;
-  readonly judged: readonly JudgedBackup[];
-}
+const essentialsByGuest = new WeakMap<GuestFacts, Map<number | null, Promise<GuestBackups>>>();
 
-const essentialsByGuest = new WeakMap<GuestFacts, Map<number | null, Promise<Essentials>>>();
-
-/** Why a backup of an existing guest is kept. None depends on a backup that may itself be deleted. */
+/** Why a backup of an existing guest is kept, even if it is no longer needed. */
 export const oldBackupRules = {
   protected: ({ volume }) => volume.protected === true && reasons.protected.message(),
   activity: ({ scan, volume }) => firstRefusal(activityRules, { scan, volume, isNodeLocal: false }),
   otherOwner: async (backup) =>
     !(await isOwn(backup)) && reasons.otherOwner.message({ guest: guestLabel(backup.guest) }),
-  async newestUsable(backup) {
-    const { volid, ctime } = backup.volume;
-    const { usable, judged } = await essentialsOf(backup);
-    const isDamaged = judged.some(({ volume, verdict }) => volume.volid === volid && verdict === 'damaged');
-    const isSuperseded = usable?.ctime != null && ctime !== null && (ctime < usable.ctime || isDamaged);
-    return !isSuperseded && reasons.newestUsable.message({ guest: guestLabel(backup.guest) });
-  },
-  async newestTested(backup) {
-    const { tested, verified } = await essentialsOf(backup);
-    return (
-      [tested?.volid, verified?.volid].includes(backup.volume.volid) &&
-      reasons.newestTested.message({ guest: guestLabel(backup.guest) })
-    );
-  },
 } satisfies Rules<OldBackup, Message>;
 
 /** Returns `null` unless a volume is a backup of an existing guest, or has the VMID of one. */
@@ -70,7 +49,15 @@ export async function judgeOldBackup(scan: StorageScan, volume: PveVolume): Prom
   const rules: Rules<OldBackup, Message> =
     owner?.state === 'deleted' ? { isProtected, activity } : oldBackupRules;
   const obstacle = await firstRefusal(rules, { scan, volume, guest });
-  return { category: 'old_backup', obstacle, origin: scan.tasks.creationOf(guest.vmid)?.upid };
+  return {
+    category: 'old_backup',
+    obstacle,
+    origin: scan.tasks.creationOf(guest.vmid)?.upid,
+    holder: {
+      readBackups: () => essentialsOf({ scan, volume, guest }),
+      isOfDeletedGuest: owner?.state === 'deleted',
+    },
+  };
 }
 
 /** Returns `null` if a backup's name has no guest type or VMID. */
@@ -102,20 +89,20 @@ async function isOwn({ scan, volume, guest }: OldBackup): Promise<boolean> {
 }
 
 /** Each scan has its own guest objects, so a result does not outlive it. */
-function essentialsOf(backup: OldBackup): Promise<Essentials> {
+function essentialsOf(backup: OldBackup): Promise<GuestBackups> {
   const { guest, volume } = backup;
-  const byVmid = essentialsByGuest.get(guest) ?? new Map<number | null, Promise<Essentials>>();
+  const byVmid = essentialsByGuest.get(guest) ?? new Map<number | null, Promise<GuestBackups>>();
   const essentials = byVmid.get(volume.vmid) ?? readEssentials(backup);
   essentialsByGuest.set(guest, byVmid.set(volume.vmid, essentials));
   return essentials;
 }
 
-async function readEssentials(backup: OldBackup): Promise<Essentials> {
+async function readEssentials(backup: OldBackup): Promise<GuestBackups> {
   const { scan, guest } = backup;
   const { api } = scan.probe;
   const address = { node: guest.node ?? scan.node, kind: guest.kind, vmid: guest.vmid };
   const config = await orNull(pveApi.guestConfig.read(api, { ...address, current: 1 }));
-  if (config === null) return { usable: undefined, tested: undefined, verified: undefined, judged: [] };
+  if (config === null) return { guest, usable: undefined, judged: [] };
   const volumes = backupsOf(scan, guest);
   const vmid = backup.volume.vmid ?? guest.vmid;
   for (const volume of vmid === guest.vmid ? [] : backupsOf(scan, { ...guest, vmid }))
@@ -138,12 +125,15 @@ async function readEssentials(backup: OldBackup): Promise<Essentials> {
     (check) => check.result === 'intact' && tests.includes(check),
   );
   return {
+    guest,
     judged,
     usable: await newestOwn(({ verdict }) => verdict === 'usable'),
-    tested: await newestOwn(
-      ({ volume, verdict }) =>
-        verdict !== 'damaged' && passed.some(({ name }) => name === backupNameOf(volume.volid)),
-    ),
-    verified: await newestOwn(({ volume }) => volume.verification?.state === 'ok'),
+    checked: [
+      await newestOwn(
+        ({ volume, verdict }) =>
+          verdict !== 'damaged' && passed.some(({ name }) => name === backupNameOf(volume.volid)),
+      ),
+      await newestOwn(({ volume }) => volume.verification?.state === 'ok'),
+    ],
   };
 }

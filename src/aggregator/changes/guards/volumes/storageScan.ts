@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
+import type { RequestVolume } from '../../../../contract/intent/reclaimableSpace.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -43,6 +44,8 @@ export interface StorageScan {
   readonly tasks: TaskHistory;
   readonly owners: BackupOwners;
   readonly nowMs: number;
+  /** The volumes of the request that is being checked, if any. */
+  readonly requested?: readonly Pick<RequestVolume, 'volume' | 'kept_count'>[];
   /** Reads the references of all guests, once. */
   references(): ReturnType<typeof readReferences>;
   /** Lists another storage or node, once; `null` if that fails. */

@@ -28,7 +28,7 @@ export async function forecastPruning(
     const isShared = storages.some((row) => row.storage === storage && row.shared);
     const forecastOf = await forecastRemovals(probe.api, { job: after, enabled, pruning }, nowMs);
     for (const guest of pruning.guests.filter((each) => pruning.allBackupsOf(each).length > 0)) {
-      const forecast = forecastOf(guest, isShared || guest.node === node);
+      const forecast = forecastOf(guest, isShared || (after.node ?? guest.node) === node);
       guests.push(...(await toRows(owners, guest, isShared ? null : node, forecast.backups)));
       isExact &&= forecast.isExact;
     }

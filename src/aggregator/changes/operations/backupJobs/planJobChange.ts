@@ -40,7 +40,7 @@ import { retentionMessages as messages } from './retentionMessages.ts';
 /** Plans a change of a job for its preview, its request, the approval and the execution. */
 export const planJobChange: JobPlanner = async (cluster, change, nowMs) => {
   try {
-    return await plan(new ClusterProbe(cluster.api), change, nowMs);
+    return await plan(new ClusterProbe({ ...cluster.api, unchecked: new Set() }), change, nowMs);
   } catch (error) {
     throw error instanceof HttpFailure ? clusterUnreadable(cluster.key, error) : error;
   }
@@ -109,6 +109,7 @@ async function plan(probe: ClusterProbe, input: JobChange, nowMs: number): Promi
         ...rivals.map(({ id }) => messages.otherJob({ other: id })),
         ...(isExact ? [] : [messages.inexact()]),
         ...(facts.unread === undefined || facts.unread === blocker ? [] : [facts.unread.message]),
+        ...(api.unchecked ?? []),
         ...estimate.notes,
       ],
     },
@@ -174,7 +175,7 @@ async function findMissingPrivilege({ probe, after }: RetentionFacts): Promise<R
 }
 
 async function describeChange(
-  { probe, before, after, added }: RetentionFacts,
+  { probe, before, after, added, members, prunings }: RetentionFacts,
   retention: string | null,
   node: string,
   overriddenNode: string | undefined,
@@ -187,15 +188,22 @@ async function describeChange(
   if (retention === null) notes.push(backupJobStepMessages.retentionUnknown({ storage }));
   else if (!current || normalizeRetention(current) === retention) notes.push(messages.applies({ retention }));
   else notes.push(messages.changes({ before: normalizeRetention(current), after: retention }));
-  if (added.length > 0)
+  const joining = added.filter((guest) => includesGuest(after, guest));
+  if (joining.length > 0) notes.push(messages.willAdd({ guests: listLabels(joining) }));
+  const away = members.filter(
+    (guest) => !includesGuest(after, guest) && prunings.some(({ backupsOf }) => backupsOf(guest).length > 0),
+  );
+  if (away.length > 0)
     notes.push(
-      messages.willAdd({
-        guests: formatNameList(
-          added.map((guest) => guestLabel(guest)),
-          6,
-        ),
-      }),
+      messages.prunesOnReturn({ guests: listLabels(away), count: away.length, node: after.node ?? '' }),
     );
   if (after.enabled === false) notes.push(messages.staysDisabled());
   return [...notes, ...(await storageWarnings(probe, node, after.storage))];
+}
+
+function listLabels(guests: RetentionFacts['members']): string {
+  return formatNameList(
+    guests.map((guest) => guestLabel(guest)),
+    6,
+  );
 }

@@ -3,6 +3,9 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 /** Texts of the operation that protects other guests' backups. */
 export const protectionMessages = defineMessages('backupProtection', {
   willProtect: '{count} {count:backup|backups} of {guest} on {storage} will be protected.',
+  willProtectOne: '{backup} will be protected.',
+  notListed:
+    '{node} does not list {backup} among the backups of {guest} on {storage}. Check the volume ID, and that the token has VM.Backup, or protect the backup in Proxmox.',
   lastingEffect: 'A protected backup keeps its space until you remove the protection in Proxmox.',
   ownersUnknown:
     'The guests in the backups on {storage} could not be determined. Check the storage, and that the token has VM.Backup, or protect the backups in Proxmox.',

@@ -7,6 +7,8 @@ export const retentionMessages = defineMessages('retention', {
   overridesNodes:
     'The job will get remove=1, because /etc/vzdump.conf turns pruning off on {nodes}. It will then remove old backups there too.',
   willAdd: 'The job will start to back up {guests}.',
+  prunesOnReturn:
+    'The job runs only on {node}. It will remove backups of {guests} once {count:that guest is|those guests are} on that node.',
   staysDisabled: 'The job is disabled, and removes nothing until it is enabled.',
   otherJob:
     'The job {other} saves some of these guests to the same storage. The retention of each job also removes the backups of the other.',

@@ -25,22 +25,21 @@ import { pveshLine } from '../rootCommand/pveshLine.ts';
 function protectVolume(volume: string) {
   return guestOperation(declaration, {
     pathValues: async () => ({ volume }),
-    isInDesiredState: async (guest, { storage }, api) =>
-      (await listProtected(api, guest, storage)).includes(volume),
+    isInDesiredState: (guest, { storage }, api) => isProtected(api, guest, storage, volume),
   });
 }
 
-async function listProtected(
-  api: ClusterApi,
-  { node, vmid }: GuestSubject,
-  storage: string,
-): Promise<string[]> {
+async function findBackup(api: ClusterApi, { node, vmid }: GuestSubject, storage: string, volume: string) {
   const volumes = await pveApi.storageContent.readAll(
     api,
     { node, storage, vmid, content: 'backup' },
     backupReadTimeoutMs,
   );
-  return volumes.flatMap((volume) => (volume.protected === true ? volume.volid : []));
+  return volumes.find(({ volid }) => volid === volume);
+}
+
+async function isProtected(...backup: Parameters<typeof findBackup>): Promise<boolean> {
+  return (await findBackup(...backup))?.protected === true;
 }
 
 function checkStorage(api: ClusterApi, guest: GuestSubject, storage: string) {
@@ -66,17 +65,22 @@ async function search(api: ClusterApi, guest: GuestSubject, storage: string) {
 export const protectBackups = guestOperation(declaration, {
   isIdempotent: true,
 
-  async isInDesiredState(guest, { storage }, api, sent) {
+  async isInDesiredState(guest, { storage, backup }, api, sent) {
     // The follow-up checks each backup again.
-    if (sent?.isConfirmed) return true;
+    if (sent?.isConfirmed && backup === undefined) return true;
     if ((await checkStorage(api, guest, storage)) !== null) return false;
+    if (backup !== undefined) return isProtected(api, guest, storage, backup);
     const { volumes, hasDoubt } = await search(api, guest, storage);
     return volumes.length === 0 && !hasDoubt;
   },
 
-  async blocker(guest, { storage }, api) {
+  async blocker(guest, { storage, backup }, api) {
     const unusable = await checkStorage(api, guest, storage);
     if (unusable !== null) return unusable;
+    if (backup !== undefined) {
+      const message = messages.notListed({ node: guest.node, guest: guestLabel(guest), storage, backup });
+      return (await findBackup(api, guest, storage, backup)) ? null : { code: 'backup_not_found', message };
+    }
     const { volumes } = await search(api, guest, storage);
     return volumes.length > 0
       ? null
@@ -85,7 +89,8 @@ export const protectBackups = guestOperation(declaration, {
 
   async notes(guest, api, options) {
     if (options === undefined) return [];
-    const { storage } = options;
+    const { storage, backup } = options;
+    if (backup !== undefined) return [messages.willProtectOne({ backup }), messages.lastingEffect()];
     const { guests } = await search(api, guest, storage);
     return [
       ...guests.map((own) =>
@@ -95,16 +100,17 @@ export const protectBackups = guestOperation(declaration, {
     ];
   },
 
-  async pathValues(guest, { storage }, { api }) {
-    const [volume] = (await search(api, guest, storage)).volumes;
+  async pathValues(guest, { storage, backup }, { api }) {
+    const volume = backup ?? (await search(api, guest, storage)).volumes[0];
     if (volume === undefined)
       throw new HttpFailure('unexpectedShape', storage, messages.ownersUnknown({ storage }));
     return { volume };
   },
 
-  async rootCommands(_own, guest, { storage }, api) {
+  async rootCommands(_own, guest, { storage, backup }, api) {
+    const volumes = backup === undefined ? (await search(api, guest, storage)).volumes : [backup];
     // `pvesh` does not decode its path.
-    return (await search(api, guest, storage)).volumes.map((volume) =>
+    return volumes.map((volume) =>
       pveshLine({
         method: 'PUT',
         path: `${nodePath(guest.node)}/storage/${storage}/content/${volume}`,
@@ -114,7 +120,7 @@ export const protectBackups = guestOperation(declaration, {
   },
 
   async followUp(result, options, context) {
-    if (result.status !== 'succeeded') return result;
+    if (result.status !== 'succeeded' || options.backup !== undefined) return result;
     const { api } = context.cluster;
     const unfinished = (cause?: string) =>
       changeResult('partial', 'error', joinSentences(messages.unfinished(options), cause ?? null));

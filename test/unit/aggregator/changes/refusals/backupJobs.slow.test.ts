@@ -2,6 +2,8 @@ import type {
   jobRules,
   pruningRules,
 } from '../../../../../src/aggregator/changes/guards/backups/jobRules.ts';
+import { needReasons } from '../../../../../src/aggregator/changes/guards/backups/neededMessages.ts';
+import type { neededRules } from '../../../../../src/aggregator/changes/guards/backups/neededRules.ts';
 import { pruningMessages } from '../../../../../src/aggregator/changes/guards/backups/pruningMessages.ts';
 import type {
   retentionRules,
@@ -12,7 +14,20 @@ import type { JobChange, RetentionPreview } from '../../../../../src/contract/in
 import type { ReclaimableSpace } from '../../../../../src/contract/intent/reclaimableSpace.ts';
 import { nfs } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { SimBackupJob } from '../../../../../src/simulator/world/model.ts';
-import { previewPath, turnOffPruning } from '../../../../support/alarmLifecycle/retention.ts';
+import {
+  approveDeletion,
+  listReclaimable,
+  requestsPath,
+} from '../../../../support/alarmLifecycle/freeSpace.ts';
+import {
+  addDailyBackups,
+  backupsOn,
+  damageNewest,
+  previewPath,
+  queueRestore,
+  requestOverwrite,
+  turnOffPruning,
+} from '../../../../support/alarmLifecycle/retention.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
 import {
@@ -99,6 +114,10 @@ const sharedDirectory = {
   code: 'shared_retention',
   message: messagePattern(pruningMessages.sharedDirectory),
 };
+/** The next run of a job with `keep-last=2` removes the first of the two backups. */
+const losesOldest = [backUp(), setBackupJob({ retention: 'keep-last=2' })];
+const secondNode = { nodes: 2, guests: 1 };
+const onlyOnSecondNode = setBackupJob({ node: 'sim-n02' });
 const twoBackups = [backUp(), setBackupJob({ retention: 'keep-last=1' })];
 
 describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup job', {
@@ -211,6 +230,15 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
       site: { nodes: 1, guests: 2 },
       code: 'shared_retention',
       hazards: { 'another of its guests has a second job': addJob({ vmids: [101] }) },
+    },
+    {
+      ...enable,
+      site: secondNode,
+      code: 'shared_retention',
+      hazards: { "a job for its guest's node has the guest": addJob({ node: 'sim-n01' }) },
+      harmless: {
+        'each node has its own job': [setBackupJob({ node: 'sim-n01' }), addJob({ node: 'sim-n02' })],
+      },
     },
     {
       ...joinPool,
@@ -363,6 +391,46 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
         ],
       },
     },
+    {
+      ...joinPool,
+      site: secondNode,
+      code: 'shorter_retention',
+      hazards: {
+        "a pool's job would remove a backup once the guest is on its node": [twoBackups, onlyOnSecondNode],
+      },
+    },
+    {
+      ...add,
+      site: secondNode,
+      stage: [add.stage, setBackupJob({ storage: 'local', retention: 'keep-last=1' })],
+      code: 'shorter_retention',
+      hazards: {
+        'the guest has left backups on another node': addDailyBackups(100, 2, {
+          storage: 'local',
+          node: 'sim-n02',
+        }),
+      },
+    },
+  ],
+  stillNeeded: [
+    {
+      ...add,
+      stage: [add.stage, losesOldest],
+      code: 'backup_needed',
+      hazards: { 'the next run would remove the backup of an overwrite': requestOverwrite() },
+    },
+    {
+      ...enable,
+      stage: [enable.stage, losesOldest],
+      code: 'backup_needed',
+      hazards: { 'the next run would remove the only usable backup': damageNewest(1) },
+    },
+    {
+      ...joinPool,
+      stage: [joinPool.stage, losesOldest],
+      code: 'backup_needed',
+      hazards: { "a pool's job would remove the backup of an overwrite": requestOverwrite() },
+    },
   ],
   shorterThanDisabledJob: {
     ...add,
@@ -438,9 +506,16 @@ const requested = (change: JobChange = { retention: 'keep-last=2' }) => ({
   attempt: (site: Site) =>
     answerOf<RetentionPreview>(
       site.send('POST', previewPath, { cluster: 'sim', change: { job: 'nightly', ...change } }),
-      ({ blocker }) => blocker ?? { code: null },
+      ({ blocker, notes }) => blocker ?? { code: null, warnings: notes },
     ),
 });
+
+/** The weekly rule keeps the newer of two backups in one week, and so displaces the last one of the earlier month. */
+const spanTwoMonths: Step = (site) => {
+  const times = ['2025-09-30T12:00Z', '2025-10-01T12:00Z'];
+  for (const [index, backup] of backupsOn(site).entries())
+    Object.assign(backup, { ctime: Date.parse(times[index] ?? '') / 1000 });
+};
 
 describeRefusals<typeof retentionRules & typeof unapprovedRules>('changing a retention', {
   sharedDirectory: {
@@ -478,32 +553,73 @@ describeRefusals<typeof retentionRules & typeof unapprovedRules>('changing a ret
     code: 'other_guest_backups',
     hazards: { 'a lost guest had the VMID': [lose, create('test'), backUp()] },
   },
-  existingBackups: {
-    ...enable,
-    attempt: setRetention('keep-last=9'),
-    code: 'retention_needs_approval',
-    hazards: {
-      'the job keeps everything': setBackupJob(keepAll),
-      'the job never prunes': setBackupJob({ settings: { remove: '0' } }),
-      'its node never prunes': turnOffPruning(),
-      "the storage's retention is longer": [setBackupJob(inherit), retainOnStorage('keep-yearly=1')],
-    },
+  stillNeeded: {
+    ...requested(),
+    stage: [enable.stage, backUp()],
+    code: 'backup_needed',
+    hazards: { 'the next run would remove the backup of an overwrite': requestOverwrite() },
     harmless: {
-      'it prunes although its node does not': [turnOffPruning(), setBackupJob({ settings: { remove: '1' } })],
-      "the storage's retention is shorter": [setBackupJob(inherit), retainOnStorage('keep-last=1')],
+      'the next run keeps the backup of an overwrite': requestOverwrite(1),
+      'the job already removes it, and will keep more': [
+        setBackupJob({ retention: 'keep-last=1' }),
+        requestOverwrite(),
+      ],
     },
   },
+  existingBackups: [
+    {
+      ...enable,
+      site: secondNode,
+      stage: [enable.stage, onlyOnSecondNode],
+      attempt: setRetention('keep-last=9'),
+      code: 'retention_needs_approval',
+      hazards: {
+        'its guest is on another node today': setBackupJob(keepAll),
+        'that guest has left backups on a local storage': [
+          setBackupJob({ ...keepAll, storage: 'local' }),
+          addDailyBackups(100, 1, { storage: 'local', node: 'sim-n02' }),
+        ],
+      },
+      harmless: {
+        'the local backups are on a node where the job never runs': [
+          setBackupJob({ ...keepAll, storage: 'local' }),
+          addDailyBackups(100, 1, { storage: 'local' }),
+        ],
+      },
+    },
+    {
+      ...enable,
+      stage: [enable.stage, backUp(), setBackupJob({ retention: 'keep-monthly=2' })],
+      attempt: setRetention('keep-weekly=1,keep-monthly=2'),
+      code: 'retention_needs_approval',
+      hazards: { 'a further rule removes a backup that the job keeps': spanTwoMonths },
+    },
+    {
+      ...enable,
+      attempt: setRetention('keep-last=9'),
+      code: 'retention_needs_approval',
+      hazards: {
+        'the job keeps everything': setBackupJob(keepAll),
+        'the job never prunes': setBackupJob({ settings: { remove: '0' } }),
+        'its node never prunes': turnOffPruning(),
+        "the storage's retention is longer": [setBackupJob(inherit), retainOnStorage('keep-yearly=1')],
+      },
+      harmless: {
+        'it prunes although its node does not': [
+          turnOffPruning(),
+          setBackupJob({ settings: { remove: '1' } }),
+        ],
+        "the storage's retention is shorter": [setBackupJob(inherit), retainOnStorage('keep-last=1')],
+      },
+    },
+  ],
 });
 
 const editOldest =
   (fields: object): Step =>
   (site) =>
     Object.assign(oldestOf(site)?.backup ?? {}, fields);
-const oldestOf = ({ actualState }: Site) =>
-  actualState.volumes
-    .listByStorage('sim-n01', 'nas')
-    .filter(({ backup }) => backup)
-    .sort((a, b) => a.ctime - b.ctime)[0];
+const oldestOf = (site: Site) => backupsOn(site)[0];
 const deleteOldest = {
   site: add.site,
   stage: [backUp(), backUp()],
@@ -529,6 +645,80 @@ describeRefusals<typeof oldBackupRules>("deleting an existing guest's backup", {
     ...deleteOldest,
     code: 'other_owner',
     hazards: { 'a lost guest had the VMID': [lose, create('test'), backUp()] },
+  },
+});
+
+/** Requests the deletion of all but two backups, and asks whether the request still applies. */
+const thinning = {
+  site: add.site,
+  stage: [
+    [backUp(), backUp(), backUp(), backUp()],
+    async (site: Site) =>
+      approveDeletion(site, await listReclaimable(site, 'nas', null, 'sim', 'keep-last=2')),
+  ],
+  attempt: (site: Site) =>
+    answerOf<{ live: string; along: { message: string }[] | null }>(
+      site.send('GET', `${requestsPath}/1/comparison`),
+      ({ live, along }) =>
+        live === 'same' ? { code: null } : { code: 'kept', message: along?.[0]?.message },
+    ),
+};
+const deleteNewest: Step = (site) => {
+  for (const backup of backupsOn(site).slice(-1)) site.actualState.volumes.free(backup);
+};
+
+describeRefusals<typeof neededRules>('removing a backup that is still needed', {
+  named: [
+    {
+      ...deleteOldest,
+      code: 'named_by_request',
+      hazards: { 'an overwrite will restore it': requestOverwrite() },
+      harmless: {
+        'an overwrite will restore another backup': requestOverwrite(1),
+        'the overwrite was rejected': [
+          requestOverwrite(),
+          (site) => site.request('POST', `${requestsPath}/1/reject`, { reason: 'withdrawn' }),
+        ],
+      },
+    },
+    {
+      ...deleteOldest,
+      code: 'named_by_run',
+      hazards: {
+        'a restore of it is queued': queueRestore('restore'),
+        'a test of it is queued': queueRestore('test_restore'),
+      },
+    },
+    {
+      ...deleteOldest,
+      stage: [deleteOldest.stage, administer((admin) => admin.destroy(100))],
+      code: 'named_by_run',
+      hazards: { "a deleted guest's restore is queued": queueRestore('restore') },
+    },
+    {
+      ...deleteOldest,
+      code: 'named_elsewhere',
+      hazards: { 'another cluster will restore it': queueRestore('restore', 'spare') },
+    },
+  ],
+  onlyUsable: {
+    ...requested({ retention: 'keep-last=3' }),
+    stage: [enable.stage, backUp(), backUp()],
+    code: 'backup_needed',
+    message: messagePattern(needReasons.onlyUsable),
+    hazards: { 'the newer backups are damaged': damageNewest(2) },
+    harmless: {
+      'one newer backup is usable': damageNewest(1),
+      'the usable backup is protected': [damageNewest(2), editOldest({ isProtected: true })],
+      'all backups are damaged': damageNewest(3),
+    },
+  },
+  approvedCount: {
+    ...thinning,
+    code: 'kept',
+    message: messagePattern(needReasons.approvedCount),
+    hazards: { 'a backup that it keeps was deleted': deleteNewest },
+    harmless: { 'a new backup has replaced that one': [deleteNewest, backUp()] },
   },
   newestUsable: {
     ...deleteOldest,
