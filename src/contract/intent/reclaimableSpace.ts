@@ -52,6 +52,11 @@ export const requestVolumeSchema = lazyObject(() => ({
   ...deletableFields(),
   state: openEnum(['requested', 'deleting', 'deleted', 'kept']).describe('What has happened to it.'),
   message: lenientText.describe('Why it was kept, or why the result is unknown.'),
+  was_gone: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if it is `deleted` because something else removed it first.'),
   kept_count: z
     .number()
     .optional()

@@ -104,7 +104,9 @@ export class ClaimedRequest<Request extends AnyRequestRecord> {
           error,
           note: text,
           ...(record.volumes && {
-            deleted: record.volumes.flatMap(({ volume, state }) => (state === 'deleted' ? volume : [])),
+            deleted: record.volumes.flatMap((row) =>
+              row.state === 'deleted' && !row.was_gone ? row.volume : [],
+            ),
           }),
         },
       });

@@ -22,7 +22,7 @@ import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { ClaimedRequest, type RequestTaskOptions, sendLeaseMs } from './claimedRequest.ts';
 import { subjectDeclarations } from './subjectDeclarations.ts';
 import type { SubjectExecution } from './subjectExecution.ts';
-import { requireDeletableVolume, withRowCheck } from './volumes/checkVolumes.ts';
+import { alreadyGone, requireDeletableVolume, withRowCheck } from './volumes/checkVolumes.ts';
 import { deletionJob, type VolumeResult } from './volumes/deletionJob.ts';
 import { volumeRequestMessages as messages } from './volumes/volumeRequestMessages.ts';
 
@@ -109,6 +109,7 @@ class VolumeDeletion extends ClaimedRequest<VolumeRequestRecord> {
     const { cluster } = this.context;
     const { node, name: storage } = this.record;
     const offer = await withRowCheck(this.record, cluster, clock.now(), (check) => check(volume));
+    if (offer === alreadyGone) return { state: 'deleted', was_gone: true, message: messages.wasGone() };
     if (typeof offer === 'string') return { state: 'kept', message: offer };
     await requireAuthority();
     return taskRunner.run(
@@ -146,12 +147,12 @@ class VolumeDeletion extends ClaimedRequest<VolumeRequestRecord> {
 
   #save(
     changed: readonly RequestVolume[],
-    { state, message }: VolumeResult,
+    { message, ...result }: VolumeResult,
     patch: ApprovalRequestPatch = {},
   ): Promise<void> {
     const volumes = this.record.volumes.map((stored) =>
       changed.some(({ volume }) => volume === stored.volume)
-        ? { ...stored, state, message: message && redactText(message) }
+        ? { ...stored, ...result, message: message && redactText(message) }
         : stored,
     );
     return this.change({
@@ -174,8 +175,9 @@ function summarize(record: VolumeRequestRecord, freedBytes: number | null): Acti
   const { volumes } = record;
   const unknown = volumes.filter(({ state }) => state === 'unknown');
   const kept = volumes.filter(({ state }) => state === 'kept');
-  const deleted = volumes.filter(({ state }) => state === 'deleted').length;
-  const observed = deleted === 0 ? 'none' : kept.length === 0 ? 'all' : 'partial';
+  const gone = volumes.filter(({ was_gone: wasGone }) => wasGone).length;
+  const deleted = volumes.filter(({ state }) => state === 'deleted').length - gone;
+  const observed = deleted + gone === 0 ? 'none' : kept.length === 0 ? 'all' : 'partial';
   return {
     outcome: deriveOutcome(
       unknown.length > 0 ? 'unknown' : observed,
@@ -183,6 +185,7 @@ function summarize(record: VolumeRequestRecord, freedBytes: number | null): Acti
     ),
     message: joinSentences(
       subjectDeclarations[record.kind].messages.deleted({ deleted, count: volumes.length }),
+      gone === 0 ? null : messages.wereGone({ count: gone }),
       deleted === 0 ? null : describeFreed(record, freedBytes),
       ...[...unknown, ...kept]
         .slice(0, 3)

@@ -69,10 +69,10 @@ function freedBytes({ storage: { type } }: StorageScan, row: PveVolume): number 
   return isDisk(row) ? (row.used ?? null) : row.size;
 }
 
-/** `Datastore.Allocate` does not replace the privileges for a backup or a detached disk. */
-async function findMissingPrivilege(
+/** Returns what the token lacks to delete a volume. `Datastore.Allocate` does not suffice for a backup or a detached disk. */
+export async function findMissingPrivilege(
   { probe, storage }: StorageScan,
-  { vmid }: PveVolume,
+  { vmid }: Pick<PveVolume, 'vmid'>,
   category: Ruling['category'],
 ): Promise<string | null> {
   const onGuest =

@@ -30,6 +30,7 @@ import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { deleteBackups, fill, setBackupJob } from '../../../support/alarmLifecycle/steps.ts';
 import { administer } from '../../../support/refusals/storageSteps.ts';
+import { revoke } from '../../../support/refusals/withholdings.ts';
 
 describe('the retention of a backup job', () => {
   const job = 'nightly';
@@ -163,6 +164,29 @@ describe('the retention of a backup job', () => {
     for (const backup of kept) site.actualState.volumes.free(backup);
     await executeDeletion(site, request);
     assert.deepEqual(backups(), [second, third]);
+  });
+
+  for (const [title, goneCount] of [
+    ['some', 1],
+    ['all', 2],
+  ] as const)
+    it(`completes a thinning after a job has removed ${title} of its backups`, async () => {
+      const request = await approveThinning(3, 'keep-last=1');
+      const gone = backups().slice(0, goneCount);
+      for (const backup of gone) site.actualState.volumes.free(backup);
+      const { state, volumes = [] } = await executeDeletion(site, request);
+      assert.deepEqual([state, ...volumes.map((row) => row.state)], ['succeeded', 'deleted', 'deleted']);
+      assert.deepEqual(
+        volumes.flatMap((row) => (row.was_gone ? row.volume : [])).sort(),
+        gone.map(({ volid }) => volid),
+      );
+      assert.equal(backups().length, 1);
+    });
+
+  it('does not take a backup for gone that the token can no longer list', async () => {
+    const request = await approveThinning(2, 'keep-last=1');
+    await perform(site, revoke('VM.Backup', 'Datastore.Allocate'));
+    assert.equal(JSON.parse((await startDeletion(site, request)).body).reason, 'volume_not_deletable');
   });
 
   it('keeps the backup of an overwrite that was requested after the thinning', async () => {

@@ -9,12 +9,14 @@ import type { VolumeRequestRecord } from '../../../store/repositories/approvalRe
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import { type StorageScan, scanStorage } from '../../guards/volumes/storageScan.ts';
-import { judgeVolume, type Offer } from '../../space/judgeVolume.ts';
+import { findMissingPrivilege, judgeVolume, type Offer } from '../../space/judgeVolume.ts';
 import { subjectDeclarations } from '../subjectDeclarations.ts';
 import { checkCopy } from './drillCopies.ts';
 import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
 /** Checks the volumes of a request against the live cluster. */
+
+const files: readonly RequestVolume['category'][] = ['backup', 'old_backup', 'image', 'template'];
 
 /** Returns how to delete a volume, or the sentences that say why it must be kept. Rejects with `HttpFailure`. */
 export async function checkVolume(
@@ -37,44 +39,62 @@ export async function checkVolume(
       );
 }
 
+/** The result for a requested file that something else has removed, such as the retention of a job. */
+export const alreadyGone = Symbol('already gone');
+
+async function checkRow(scan: StorageScan, row: RequestVolume) {
+  return (await isGone(scan, row)) ? alreadyGone : checkVolume(scan, row, row.category === 'old_backup');
+}
+
+/** A disk that is not listed may have been moved or reassigned, and a backup may be hidden from the token. */
+async function isGone(scan: StorageScan, row: RequestVolume): Promise<boolean> {
+  const { volume, category } = row;
+  if (!files.includes(category) || scan.volumes.some(({ volid }) => volid === volume)) return false;
+  return (await findMissingPrivilege(scan, row, category)) === null;
+}
+
 /** Runs `work` with the check for the rows of a request. All of its calls share one scan of the storage. */
 export function withRowCheck<Result>(
   record: VolumeRequestRecord,
   cluster: IntentCluster,
   nowMs: number,
-  work: (check: (row: RequestVolume) => Promise<Offer | GuestAddress | string>) => Promise<Result>,
+  work: (
+    check: (row: RequestVolume) => Promise<Offer | GuestAddress | string | typeof alreadyGone>,
+  ) => Promise<Result>,
 ): Promise<Result> {
   const { name: storage, node } = record;
   return record.kind === 'drill'
     ? work((row) => checkCopy(cluster, row, nowMs))
     : scanStorage(cluster, { storage, node }, nowMs, (scan) =>
-        work((row) =>
-          checkVolume({ ...scan, requested: record.volumes }, row, row.category === 'old_backup'),
-        ),
+        work((row) => checkRow({ ...scan, requested: record.volumes }, row)),
       );
 }
 
 function listObstacles(record: VolumeRequestRecord, cluster: IntentCluster, nowMs: number) {
   return withRowCheck(record, cluster, nowMs, async (check) => {
     const obstacles: { readonly id: string; readonly message: string }[] = [];
+    let goneCount = 0;
     for (const row of record.volumes) {
       const { volume } = row;
       const reason = await check(row);
-      if (typeof reason === 'string')
+      if (reason === alreadyGone) goneCount += 1;
+      else if (typeof reason === 'string')
         obstacles.push({ id: volume, message: messages.cannotDelete({ volume, reason }) });
     }
-    return obstacles;
+    const isBlocked =
+      obstacles.length + goneCount === record.volumes.length && (obstacles.length > 0 || goneCount === 0);
+    return { obstacles, goneCount, isBlocked };
   });
 }
 
-/** Throws a `ChangeRejectedError` unless at least one volume of a request can be deleted now. */
+/** Throws a `ChangeRejectedError` unless at least one volume of a request can be deleted now, or all are gone. */
 export async function requireDeletableVolume(
   record: VolumeRequestRecord,
   cluster: IntentCluster,
   nowMs: number,
 ): Promise<void> {
-  const obstacles = await listObstacles(record, cluster, nowMs);
-  if (obstacles.length < record.volumes.length) return;
+  const { obstacles, isBlocked } = await listObstacles(record, cluster, nowMs);
+  if (!isBlocked) return;
   throw new ChangeRejectedError(
     409,
     'volume_not_deletable',
@@ -94,15 +114,20 @@ export async function compareVolumes(
   const unknown = requestComparisonSchema.parse({ liveState: 'unknown', node: record.node });
   if (record.state !== 'pending' && record.state !== 'approved') return unknown;
   try {
-    const obstacles = await listObstacles(record, cluster, nowMs);
+    const { obstacles, goneCount, isBlocked: isSignificant } = await listObstacles(record, cluster, nowMs);
     const count = obstacles.length;
-    const isSignificant = count === record.volumes.length;
     const texts = subjectDeclarations[record.kind].messages;
     const change = isSignificant ? texts.noneLeft() : texts.someBlocked({ count });
     return {
       ...unknown,
-      liveState: count === 0 ? 'same' : 'changed',
-      message: count === 0 ? texts.unchanged() : change,
+      liveState: count + goneCount === 0 ? 'same' : 'changed',
+      message:
+        count + goneCount === 0
+          ? texts.unchanged()
+          : joinSentences(
+              goneCount === 0 ? null : messages.someGone({ count: goneCount }),
+              count === 0 ? null : change,
+            ),
       isSignificant,
       sideEffects: obstacles.map((obstacle) => ({ subject: 'state', ...obstacle })),
     };

@@ -6,7 +6,7 @@ import type { TaskJob } from '../../tasks/taskJob.ts';
 import { approvedActionMessages } from '../actions/approvedActionMessages.ts';
 import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
-export type VolumeResult = Pick<RequestVolume, 'state' | 'message'>;
+export type VolumeResult = Pick<RequestVolume, 'state' | 'message' | 'was_gone'>;
 
 /** Returns the job that follows the deletion of one volume or copy. Its absence decides the result. */
 export function deletionJob(
