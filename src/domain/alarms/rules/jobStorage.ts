@@ -81,8 +81,9 @@ export function proposeJobStorage(
 }
 
 /**
- * Returns the option for a new job's retention, sized by the guests' disks. It is empty if only a live preview
- * can propose one: a backup server may prune by itself or deny pruning, and a VMID may have another guest's backups.
+ * Returns the option for the retention of a new job whose guests have no backups, so that their disks decide. Otherwise it
+ * is empty, and the live preview proposes one. Only that knows the sizes of existing backups, whose they are, and whether
+ * a backup server prunes by itself or denies pruning.
  */
 export function proposeJobRetention(
   records: RelatedRecordLookup,
@@ -94,7 +95,7 @@ export function proposeJobRetention(
   const places = [...groupBy(guests, ({ node }) => storageOn(records, clusterId, name, node))];
   if (
     places.some(([storage]) => storage?.type === 'pbs') ||
-    guests.some(({ backup }) => backup?.state === 'none' && backup.reason !== null)
+    guests.some(({ backup }) => backup?.state !== 'none' || backup.reason !== null)
   )
     return {};
   const spaces = places.map(([storage, members]) => ({

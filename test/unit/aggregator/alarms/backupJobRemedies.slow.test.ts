@@ -3,10 +3,12 @@ import { backupJobStepMessages } from '../../../../src/aggregator/changes/operat
 import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { StepCheck } from '../../../../src/contract/operate/operationRoutes.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { proposedRetentions } from '../../../../src/domain/backups/proposeRetention.ts';
 import { local, localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
-import { previewRetention } from '../../../support/alarmLifecycle/retention.ts';
+import { addDailyBackups, previewRetention } from '../../../support/alarmLifecycle/retention.ts';
+import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { dayMs } from '../../../support/alarmLifecycle/steps.ts';
 import { watchSite } from '../../../support/recovery/recover.ts';
@@ -95,6 +97,36 @@ describe('the remedies for guests without a backup job', () => {
     });
     assert.deepEqual([remedies?.[0]?.options?.retention, preview.retention], ['keep-last=2', 'keep-last=2']);
     assert.equal(Math.floor((preview.estimated_bytes ?? 0) / 1024 ** 4), 3);
+  });
+
+  it("leave a new job's retention to the sizes of existing backups, as for an existing job", async () => {
+    await site.dispose();
+    site = new Site({
+      nodes: 1,
+      guests: 1,
+      storage: 'local-zfs',
+      spec: { storages: [local, localZfs, nfs] },
+    });
+    site.guest(100).config.set('scsi1', 'local-zfs:vm-100-disk-1,size=1T');
+    await perform(site, addDailyBackups(100, 3));
+    await alarmWith();
+    await site.run(600_000);
+    const { remedies = [] } =
+      site.aggregator.alarms.all().find(({ kind }) => kind === 'noBackupJob') ?? assert.fail();
+    assert.equal(remedies.length, 2);
+    for (const { command } of remedies)
+      assert.match(command ?? '', /--storage nas --schedule 02:00 --auto-retention/);
+    const forNew = await previewRetention(site, {
+      create: { storage: 'nas', schedule: '02:00' },
+      vmids: [100],
+    });
+    site.actualState.backupJobs = [{ id: 'job', storage: 'nas', nextRunMs: site.clock.now() + dayMs }];
+    site.actualState.revision += 1;
+    const forExisting = await previewRetention(site, { job: 'job' });
+    assert.deepEqual(
+      [forNew.retention, forExisting.retention],
+      [proposedRetentions[0], proposedRetentions[0]],
+    );
   });
 
   it("propose other hardware for a second job if the first writes to the guest's own server", async () => {
