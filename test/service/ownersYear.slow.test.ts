@@ -19,7 +19,7 @@ describe('a year of an owner who follows all advice', function () {
   const otherSeeds = [126, 145, 164, 7078, 7091, 7120, 7198];
   for (const seed of [...seedsWithLosses, ...sampleOf(otherSeeds, 4)])
     it(`breaks none of the kept rules (seed ${seed})`, async () => {
-      const { story } = await liveYear(seed);
+      const { story } = await liveYear(seed, { omitsClones: true });
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
     });
 

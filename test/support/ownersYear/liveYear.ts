@@ -16,7 +16,6 @@ const repeat = (weights: readonly (readonly [number, Event])[]): Event[] =>
 
 const ordinaryEvents = repeat([
   [5, guests.createGuest],
-  [2, guests.cloneGuest],
   [2, guests.renameGuest],
   [3, guests.renumberGuest],
   [1, guests.restoreGuest],
@@ -37,7 +36,6 @@ const ordinaryEvents = repeat([
 /** These are likelier while guests are lost. */
 const rebuildingEvents = repeat([
   [7, guests.createGuest],
-  [4, guests.cloneGuest],
   [2, guests.restoreLostGuest],
   [5, sites.createBackupJob],
   [2, sites.setRetention],
@@ -79,21 +77,25 @@ export async function withYear(
   }
 }
 
-export function liveYear(seed: number): Promise<YearResult> {
-  return withYear(seed, async (year) => {
-    const { site, random } = year;
-    const endMs = site.clock.now() + 365 * dayMs;
-    const daysLeft = (): number => Math.round((endMs - site.clock.now()) / dayMs);
-    await year.visit();
-    await guests.exportDocument(year);
-    while (daysLeft() > quietDays) {
-      await year.skipDays(Math.min(random.between(7, 56), daysLeft() - quietDays));
-      await workForDay(year);
+export function liveYear(seed: number, overrides: Partial<SitePlan> = {}): Promise<YearResult> {
+  return withYear(
+    seed,
+    async (year) => {
+      const { site, random } = year;
+      const endMs = site.clock.now() + 365 * dayMs;
+      const daysLeft = (): number => Math.round((endMs - site.clock.now()) / dayMs);
       await year.visit();
-    }
-    await year.skipDays(daysLeft());
-    await year.look();
-  });
+      await guests.exportDocument(year);
+      while (daysLeft() > quietDays) {
+        await year.skipDays(Math.min(random.between(7, 56), daysLeft() - quietDays));
+        await workForDay(year);
+        await year.visit();
+      }
+      await year.skipDays(daysLeft());
+      await year.look();
+    },
+    overrides,
+  );
 }
 
 async function workForDay(year: Year): Promise<void> {
@@ -104,7 +106,9 @@ async function workForDay(year: Year): Promise<void> {
     repairs.delete(name);
   }
   do {
-    await random.pick(judge.lost.length > 0 && year.chance(0.7) ? rebuildingEvents : ordinaryEvents)(year);
+    const isRebuilding = judge.lost.length > 0 && year.chance(0.7);
+    const isClone = !site.plan.omitsClones && year.chance(isRebuilding ? 0.2 : 0.06);
+    await (isClone ? guests.cloneGuest : random.pick(isRebuilding ? rebuildingEvents : ordinaryEvents))(year);
     await site.run(60_000);
   } while (year.chance(0.6));
 }

@@ -124,7 +124,7 @@ export async function reinstallHost(year: Year): Promise<void> {
   const { site } = year;
   if (site.nodes.length > 1) return;
   // Until `reconnect`, the aggregator cannot read the host, and so never sees it empty.
-  const isAway = year.chance(0.5);
+  const isAway = !site.plan.omitsClones && year.chance(0.5);
   await year.inProxmox(
     'The host loses its disks. The owner reinstalls it, and adds the NAS and the token.',
     async () => {

@@ -24,6 +24,8 @@ export interface SitePlan {
   readonly retention: string;
   /** Most owners prefer either VMs or containers. */
   readonly vmShare: number;
+  /** Leaves out clones and late reconnections, so that a seed repeats the year that it had before they were added. */
+  readonly omitsClones?: boolean;
 }
 
 /** Selects one host, two nodes with replication, or three with HA. Each site has a NAS. */

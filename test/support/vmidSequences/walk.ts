@@ -197,7 +197,8 @@ function isToldApart(world: World, { breaksSeconds }: Observer, backup: TrueBack
     !(backup.isOwn && hadFirstIds)
   )
     return true;
-  const [earlier, later] = [Math.min(data, backup.data), Math.max(data, backup.data)];
+  const earlier = Math.min(data, backup.data);
+  const later = Math.max(data, backup.data);
   const leftSeconds =
     world.departures.findLast((other) => other.data === earlier && other.atSeconds <= later)?.atSeconds ??
     earlier;

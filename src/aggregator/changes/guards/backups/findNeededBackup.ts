@@ -6,9 +6,10 @@ import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { inspectBackups } from '../../../collect/backups/backupEvidence.ts';
 import { backupKindOf, readBackupListing } from '../../../collect/backups/backupListing.ts';
 import { judgeBackups } from '../../../collect/backups/judgeBackups.ts';
-import { readSubject } from '../../backupOwners/readSubject.ts';
+import { readHolder } from '../../backupOwners/readSubject.ts';
 import { isLeftToRoot, lacksPrivilege } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import { readTaskHistory } from '../../probe/taskHistory.ts';
 import { refuseIfStrict } from '../notChecked.ts';
 import { type Refusal, refuse } from '../rules.ts';
 import { forecastRemovals, type JobPruning } from './forecastRemovals.ts';
@@ -72,14 +73,11 @@ async function createJudge(probe: ClusterProbe, { node, storage, guests }: Pruni
   const byGuest = groupBy(all?.volumes ?? [], (volume) => `${backupKindOf(volume)}/${volume.vmid}`);
   return async (guest: JobGuest): Promise<GuestBackups> => {
     const volumes = byGuest.get(`${guest.kind}/${guest.vmid}`);
-    const subject = volumes && (await readSubject(probe, guest));
-    if (all === null || volumes === undefined || !subject) return { guest, judged: [], usable: undefined };
+    const holder = volumes && (await readHolder(probe, guest, await readTaskHistory(probe)));
+    if (all === null || volumes === undefined || !holder) return { guest, judged: [], usable: undefined };
     const listing = { ...all, volumes };
     const tests = await api.storedEvidence?.testedBackups(guest.vmid);
-    const judged = judgeBackups(
-      listing,
-      await inspectBackups(api, guest.kind, subject, [listing], { tests }),
-    );
+    const judged = judgeBackups(listing, await inspectBackups(api, holder, [listing], { tests }));
     return { guest, judged, usable: judged.find(({ verdict }) => verdict === 'usable')?.volume };
   };
 }
