@@ -75,11 +75,11 @@ export function look(observer: Observer, world: World, hasPaused: boolean): Obse
     startsSeconds: [(world.tasks[0]?.startMs ?? 0) / 1000],
     caValidFromSeconds: world.installedSeconds - 86_400,
   };
-  const list = { atSeconds, guests, freeVmids };
+  const list = { atSeconds, guests, freeVmids, isReadAfter: () => true };
   let ledger = observeVmids(before, {
     tasks,
     list,
-    ...(hasPaused || isReinstalled ? { reach } : { watchedSinceSeconds: sinceSeconds }),
+    reach: hasPaused || isReinstalled ? reach : undefined,
   });
   const holder = world.guests.get(vmid);
   if (holder !== undefined && ledger.events.has(vmid)) {

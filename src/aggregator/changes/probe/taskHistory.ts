@@ -30,6 +30,8 @@ const wideTaskPattern = /create|restore|clone|move|import|copy|download|pull|tun
 /** What has been read about a cluster just now. */
 export interface LiveTasks {
   readonly tasks: readonly Task[];
+  /** Without `Sys.Audit`, Proxmox silently lists only the token's own tasks. They still show that a VMID has changed hands. */
+  readonly ownTasks?: readonly Task[];
   /** The nodes whose tasks are missing for any reason. */
   readonly unreadNodes: readonly string[];
   /** Those of them whose request failed. */
@@ -51,17 +53,22 @@ async function readTasks(probe: ClusterProbe): Promise<LiveTasks> {
   const { api } = probe;
   const { nodes, guests } = await probe.facts();
   const lists = await Promise.all(
-    nodes.map(async ({ name: node, online }) =>
-      // Without the privilege, Proxmox silently lists only the token's own tasks.
-      online === true && (await probe.holdsPrivilege(`/nodes/${node}`, 'Sys.Audit'))
-        ? orNull(pveApi.nodeTasks.readAll(api, { node, source: 'all', limit: maxTasks }))
-        : undefined,
-    ),
+    nodes.map(async ({ name: node, online }) => {
+      if (online !== true) return { node, rows: [], isVisible: false };
+      const [rows, isVisible] = await Promise.all([
+        orNull(pveApi.nodeTasks.readAll(api, { node, source: 'all', limit: maxTasks })),
+        probe.holdsPrivilege(`/nodes/${node}`, 'Sys.Audit'),
+      ]);
+      return { node, isVisible, rows: rows?.map((task) => ({ ...task, ...parseUpid(task.upid) })) ?? null };
+    }),
   );
   return {
-    tasks: lists.flatMap((list) => list ?? []).map((task) => ({ ...task, ...parseUpid(task.upid) })),
-    unreadNodes: nodes.flatMap(({ name }, index) => (lists[index]?.every(isComplete) ? [] : name)),
-    failedNodes: nodes.flatMap(({ name }, index) => (lists[index] === null ? name : [])),
+    tasks: lists.flatMap(({ rows, isVisible }) => (isVisible && rows) || []),
+    ownTasks: lists.flatMap(({ rows, isVisible }) => (!isVisible && rows) || []),
+    unreadNodes: lists.flatMap(({ node, rows, isVisible }) =>
+      isVisible && rows?.every(isComplete) ? [] : node,
+    ),
+    failedNodes: lists.flatMap(({ node, rows }) => (rows === null ? node : [])),
     listedVmids: guests.keys(),
   };
 }
@@ -90,14 +97,16 @@ export class TaskHistory {
   static async create(api: ClusterApi, live: LiveTasks): Promise<TaskHistory> {
     const history = new TaskHistory(api, live);
     const ledger = (await api.storedEvidence?.ledger?.load()) ?? emptyLedger;
-    const rows = history.#tasks.map(({ upid, type, status, id, startSeconds, endtime }) => ({
-      upid,
-      type,
-      status: endtime === null ? null : (status ?? ''),
-      vmid: /^\d+$/.test(id) ? Number(id) : null,
-      startMs: startSeconds * 1000,
-      endMs: endtime === null ? null : endtime * 1000,
-    }));
+    const rows = [...live.tasks, ...(live.ownTasks ?? [])].map(
+      ({ upid, type, status, id, startSeconds, endtime }) => ({
+        upid,
+        type,
+        status: endtime === null ? null : (status ?? ''),
+        vmid: /^\d+$/.test(id) ? Number(id) : null,
+        startMs: startSeconds * 1000,
+        endMs: endtime === null ? null : endtime * 1000,
+      }),
+    );
     const tasks = await readTaskFacts(ledger, {
       api,
       logs: history.#logs,

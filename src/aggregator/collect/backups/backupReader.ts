@@ -125,7 +125,7 @@ export class BackupReader implements Disposable {
     this.content = new BackupContent(get, clock, evidenceChanged);
     this.stored = new StoredEvidenceCache({ clock, listingsOf, changed: evidenceChanged });
     this.content.formerSeriesOf = (vmid) => this.stored.series.formerOf(vmid);
-    this.profiles = new GuestProfiles(guestChanged);
+    this.profiles = new GuestProfiles(clock, guestChanged);
     this.vmids = new VmidRecorder({
       get,
       clock,
@@ -138,6 +138,7 @@ export class BackupReader implements Disposable {
         const profile = this.profiles.currentOf(guest);
         return profile === undefined ? null : lastIdentityOf({ vmid: guest.vmid, name: guest.name, profile });
       },
+      identityReadAtMs: (guest) => this.profiles.readAtMs(guest),
       readClockOffsetMs: async (node) => {
         await this.#nodeClocks.readDue([node]);
         return this.#nodeClocks.value(node)?.clockOffsetMs;
@@ -177,6 +178,7 @@ export class BackupReader implements Disposable {
         this.#jobsJson = json;
       },
     });
+    options.tasks.onDidRead((tasks) => this.vmids.addTasks(tasks));
     options.tasks.onDidReadNode((event) => {
       this.#restores.recordTasks(event.tasks);
       this.#history.addNodeTasks(event);
@@ -322,7 +324,6 @@ export class BackupReader implements Disposable {
     this.#hasClusterTasks = true;
     this.#restores.recordTasks(tasks);
     this.#history.add(tasks);
-    this.vmids.addTasks(tasks);
   }
 
   /** Reads the jobs, the nodes' tasks and the stored evidence if they are due. */

@@ -1,3 +1,4 @@
+import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { attachedTo, type GuestDisk, holdsGuestData } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
@@ -15,10 +16,13 @@ const systemMount =
 /** Keeps the profile of each guest, from configurations that were read for any purpose. */
 export class GuestProfiles {
   readonly #profiles = new Map<number, GuestProfile>();
-  readonly #names = new Map<number, string | null>();
+  /** The name in each guest's last configuration, and when that was read. */
+  readonly #reads = new Map<number, { readonly name: string | null; readonly atMs: number }>();
+  readonly #clock: Clock;
   readonly #changed: (vmid: number) => void;
 
-  constructor(changed: (vmid: number) => void) {
+  constructor(clock: Clock, changed: (vmid: number) => void) {
+    this.#clock = clock;
     this.#changed = changed;
   }
 
@@ -34,14 +38,20 @@ export class GuestProfiles {
     readonly vmid: number;
     readonly name: string | null;
   }): GuestProfile | undefined {
-    return this.#names.get(vmid) === name ? this.get(vmid) : undefined;
+    return this.#reads.get(vmid)?.name === name ? this.get(vmid) : undefined;
+  }
+
+  /** Returns when a guest's configuration was last read under its listed name, or 0. */
+  readAtMs({ vmid, name }: { readonly vmid: number; readonly name: string | null }): number {
+    const read = this.#reads.get(vmid);
+    return read?.name === name ? read.atMs : 0;
   }
 
   /** Processes a configuration. That of a guest that is still being created is incomplete, and is ignored. */
   record({ vmid, kind }: GuestLocation, config: RawRow): void {
     if (!('digest' in config) || config.lock === 'create' || config.lock === 'clone') return;
     const profile = toGuestProfile(kind, config, vmid);
-    this.#names.set(vmid, readText(config.name ?? config.hostname));
+    this.#reads.set(vmid, { name: readText(config.name ?? config.hostname), atMs: this.#clock.now() });
     if (deepEqual(profile, this.#profiles.get(vmid))) return;
     this.#profiles.set(vmid, profile);
     this.#changed(vmid);
@@ -52,7 +62,7 @@ export class GuestProfiles {
     for (const vmid of this.#profiles.keys()) {
       if (isListed(vmid)) continue;
       this.#profiles.delete(vmid);
-      this.#names.delete(vmid);
+      this.#reads.delete(vmid);
     }
   }
 }

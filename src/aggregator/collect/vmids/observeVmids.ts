@@ -30,6 +30,8 @@ export interface GuestList {
   readonly guests: ReadonlyMap<number, GuestIdentity | null>;
   /** The VMIDs from {@link findAbsentVmids} that are known to be free. The others may only be hidden. */
   readonly freeVmids: ReadonlySet<number>;
+  /** Whether a guest's identity was read after a time. */
+  readonly isReadAfter?: (vmid: number, seconds: number) => boolean;
 }
 
 /** How far back the evidence reaches. It is read when the aggregator starts to watch a cluster, or resumes. */
@@ -45,8 +47,6 @@ export interface VmidObservation {
   readonly tasks: TaskFacts;
   readonly list?: GuestList | undefined;
   readonly reach?: LogReach | undefined;
-  /** Since when every list has been seen. A later clone leaves no gap, because its VMID was seen to be free. */
-  readonly watchedSinceSeconds?: number | undefined;
 }
 
 /** An installation creates a CA that is valid from "yesterday", which is up to 25 hours earlier. */
@@ -68,8 +68,7 @@ export function findAbsentVmids(ledger: VmidLedger, isListed: (vmid: number) => 
 }
 
 /** Returns the ledger after an observation. Its `events` and `gaps` keep their objects unless they have changed. */
-export function observeVmids(ledger: VmidLedger, observation: VmidObservation): VmidLedger {
-  const { tasks, list, reach, watchedSinceSeconds = Number.POSITIVE_INFINITY } = observation;
+export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObservation): VmidLedger {
   const { listedAtSeconds } = ledger;
   const events = new Map(ledger.events);
   const guests = new Map(ledger.guests);
@@ -84,7 +83,9 @@ export function observeVmids(ledger: VmidLedger, observation: VmidObservation): 
       !known.some(({ upid, atSeconds }) => atSeconds > event.atSeconds || (upid && upid === event.upid));
     const guest = guests.get(vmid);
     const endsSighting = isNews && guest !== undefined && !replaced.has(vmid) && followsGuest(known, event);
-    const sighting = endsSighting ? { seenSeconds: listedAtSeconds, ...(guest && { guest }) } : {};
+    const sighting = endsSighting
+      ? { seenSeconds: listedAtSeconds, ...(guest && !ledger.unverified.has(vmid) && { guest }) }
+      : {};
     if (endsSighting) replaced.add(vmid);
     const next = addEvents(known, [{ ...sighting, ...event }]);
     if (deepEqual(next, known)) return;
@@ -133,13 +134,19 @@ export function observeVmids(ledger: VmidLedger, observation: VmidObservation): 
     listedAtSeconds !== null && logStartSeconds !== undefined && logStartSeconds > listedAtSeconds
       ? [{ fromSeconds: listedAtSeconds + 1, untilSeconds: logStartSeconds }]
       : [];
-  const clones = tasks.unnamedClones.filter(({ fromSeconds }) => fromSeconds <= watchedSinceSeconds);
+  const clones = tasks.unnamedClones;
   const hasNewGaps = rotated.length + clones.length > 0 || hasNewEvents;
   const gaps = hasNewGaps
     ? withoutNamedClones(addGaps(ledger.gaps, [...rotated, ...clones]), events)
     : ledger.gaps;
+  const gapSeconds = Math.max(...gaps.map(({ untilSeconds }) => untilSeconds));
+  const hasLaterGap = gapSeconds > Math.max(...ledger.gaps.map(({ untilSeconds }) => untilSeconds));
+  const unverified = [...(hasLaterGap ? guests.keys() : ledger.unverified)].filter(
+    (vmid) => guests.has(vmid) && list?.isReadAfter?.(vmid, gapSeconds) !== true,
+  );
   return {
     ...withExamined(ledger, tasks.examined),
+    unverified: new Set(unverified),
     events: hasNewEvents ? events : ledger.events,
     gaps: deepEqual(gaps, ledger.gaps) ? ledger.gaps : gaps,
     guests,

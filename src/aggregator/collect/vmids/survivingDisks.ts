@@ -34,7 +34,8 @@ export function findDiskProof(
   atSeconds: number,
 ): ContinuityProof | null {
   const current = periodAt(timeline);
-  const sinceSeconds = Math.max(...disksSeconds.map((seconds) => seconds ?? Number.POSITIVE_INFINITY));
+  // A task creates a guest's disk within the second in which it starts.
+  const sinceSeconds = Math.max(...disksSeconds.map((seconds) => seconds ?? Number.POSITIVE_INFINITY)) + 0.5;
   const earlier = periodAt(timeline, sinceSeconds);
   if (!mayHaveOlderDisks(timeline) || disksSeconds.length === 0 || earlier === current || earlier.isVacant)
     return null;

@@ -62,6 +62,8 @@ export interface VmidLedger {
   readonly proofs: ReadonlyMap<number, readonly ContinuityProof[]>;
   /** The guests in the last complete list. An identity is `null` until the configuration has been read. */
   readonly guests: ReadonlyMap<number, GuestIdentity | null>;
+  /** Those of them whose identities were read before the last gap, and so may be those of earlier guests. */
+  readonly unverified: ReadonlySet<number>;
   readonly gaps: readonly LedgerGap[];
   /** The logs and disks that need not be read again. */
   readonly examined: ReadonlySet<string>;
@@ -79,6 +81,7 @@ export const emptyLedger: VmidLedger = {
   events: new Map(),
   proofs: new Map(),
   guests: new Map(),
+  unverified: new Set(),
   gaps: [],
   examined: new Set(),
   listedAtSeconds: null,
@@ -94,6 +97,7 @@ export const vmidLedgerSchema = z.object({
   events: byVmid(lenientRows(eventSchema)),
   proofs: byVmid(lenientRows(proofSchema)),
   guests: byVmid(guestIdentitySchema.nullable()),
+  unverified: lenientRows(z.number()).transform((vmids) => new Set(vmids)),
   gaps: lenientRows(gapSchema),
   examined: lenientRows(z.string()).transform((keys) => new Set(keys)),
   listedAtSeconds: z.number().nullable(),

@@ -42,6 +42,8 @@ export interface VmidRecorderOptions {
   readonly records: () => FleetRecords;
   /** Returns `null` if a guest's configuration has not been read. */
   readonly identityOf: (guest: Guest) => GuestIdentity | null;
+  /** Returns when that identity was read, or 0. */
+  readonly identityReadAtMs: (guest: Guest) => number;
   /** Returns how far a node's clock is ahead, if that can be read. */
   readonly readClockOffsetMs: (node: string) => Promise<number | undefined>;
   readonly store: () => LedgerStore | undefined;
@@ -82,7 +84,6 @@ export class VmidRecorder {
   #saved = { ledger: emptyLedger, atMs: 0 };
   /** When the guests were last compared with the ledger; `null` after an interruption. */
   #watchedAtMs: number | null = null;
-  #watchedSinceSeconds: number | undefined;
   #updatedAtMs: number | null = null;
   #resumingSinceMs: number | null = null;
   #refreshedAtMs = Number.NEGATIVE_INFINITY;
@@ -189,17 +190,7 @@ export class VmidRecorder {
       clock.now() - (this.#resumingSinceMs ?? 0) < maxResumeMs;
     const list =
       mustWait || listedAtMs === null ? undefined : await this.#readList(guests, listedAtMs, facts);
-    if (isResuming || list === undefined) this.#watchedSinceSeconds = undefined;
-    const watchedSinceSeconds = this.#watchedSinceSeconds;
-    this.#use(
-      observeVmids(this.#ledger, {
-        tasks: facts,
-        list,
-        watchedSinceSeconds,
-        reach: (list && reach) ?? undefined,
-      }),
-    );
-    this.#watchedSinceSeconds ??= list?.atSeconds;
+    this.#use(observeVmids(this.#ledger, { tasks: facts, list, reach: (list && reach) ?? undefined }));
     if (!mustWait) this.#resumingSinceMs = null;
     return !mustWait;
   }
@@ -271,7 +262,7 @@ export class VmidRecorder {
   }
 
   async #readList(listed: readonly Guest[], listedAtMs: number, facts: TaskFacts): Promise<GuestList> {
-    const { get, records, identityOf } = this.#options;
+    const { get, records, identityOf, identityReadAtMs } = this.#options;
     const guests = new Map(listed.map((guest) => [guest.vmid, identityOf(guest)]));
     for (const vmid of this.#hidden) if (guests.has(vmid)) this.#hidden.delete(vmid);
     const unlisted = unlistedVmids(records().clusters[0]);
@@ -283,7 +274,11 @@ export class VmidRecorder {
       if (cause === 'removed') freeVmids.add(vmid);
       if (cause === 'hidden') this.#hidden.add(vmid);
     }
-    return { atSeconds: this.#toSeconds(listedAtMs), guests, freeVmids };
+    const readSeconds = new Map(
+      listed.map((guest) => [guest.vmid, this.#toSeconds(identityReadAtMs(guest))]),
+    );
+    const isReadAfter = (vmid: number, seconds: number): boolean => (readSeconds.get(vmid) ?? 0) > seconds;
+    return { atSeconds: this.#toSeconds(listedAtMs), guests, freeVmids, isReadAfter };
   }
 
   /** In a directory, the first write of the guest ends the evidence, so this does not wait for a question. */

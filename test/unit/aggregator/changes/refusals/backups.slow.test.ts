@@ -65,6 +65,8 @@ const living = {
     return deleted.attempt(site);
   },
 };
+/** Before version 9.2, no log shows which VMID a clone took. */
+const withUnnamedClones = { ...deleted.site, release: '8.4' } as const;
 const twoClusters = {
   ...deleted,
   prepare: (site: Site) => site.addSpare({ nodes: 1, guests: 1 }),
@@ -105,6 +107,7 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
   claimed: { ...deleted, code: 'unlisted', hazards: { 'a guest has its VMID': create(300) } },
   ownerHidden: {
     ...deleted,
+    site: withUnnamedClones,
     code: 'guests_hidden',
     hazards: {
       'a hidden guest has its VMID': [
@@ -124,6 +127,7 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
   },
   earlierGuest: {
     ...living,
+    site: withUnnamedClones,
     code: 'earlier_guest',
     hazards: {
       'a clone took the VMID of its lost guest': [
@@ -131,6 +135,12 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
         create(310, 'base'),
         administer((admin) => admin.clone(310, 300)),
         backUp,
+      ],
+      'a clone without backups took the VMID of a saved guest': [
+        saveGuests,
+        lose(300),
+        create(310, 'base'),
+        administer((admin) => admin.clone(310, 300)),
       ],
       'a new guest took that VMID': [lose(300), create(300)],
     },
@@ -181,12 +191,6 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
       ...living,
       code: 'guest_not_deleted',
       hazards: {
-        'a clone without backups took the VMID of a saved guest': [
-          saveGuests,
-          lose(300),
-          create(310, 'base'),
-          administer((admin) => admin.clone(310, 300)),
-        ],
         'a guest has its IDs, and a later backup is foreign': [
           restoreAs(301),
           omitTasks('qmrestore'),
