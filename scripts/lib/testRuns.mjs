@@ -48,7 +48,7 @@ export const testRuns = {
       // "OK"
       'test/unit/aggregator/{hardwareLoss,clusterFailure,lessInformation}.*',
       'test/unit/aggregator/alarms/{lifecycle,lostGuests,reusedVmid,startObstacles,partlyChecked,hiddenObjects}.*',
-      'test/unit/aggregator/collect/{backups,placement}/**',
+      'test/unit/aggregator/collect/{backups,placement,vmids}/**',
       'test/service/confirmedStatus.*',
     ],
     omittedFiles: [],

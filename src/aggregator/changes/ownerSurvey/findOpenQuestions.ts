@@ -1,6 +1,8 @@
+import { groupBy } from '../../../base/groupBy.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
+import type { BackupIndex } from '../../collect/backups/backupIndex.ts';
 import { type BackupListing, backupKindOf } from '../../collect/backups/backupListing.ts';
 import type { BackupReader } from '../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../collect/backups/backupRecords.ts';
@@ -44,13 +46,14 @@ export interface OpenQuestions {
  * @param twinBackups the time of a backup that may be that of a guest's copy on another host, by VMID.
  */
 export function findOpenQuestions(
-  { inputs: { reader, guests: listed }, guests }: ClusterBackups,
+  { inputs: { reader, index, guests: listed }, guests }: ClusterBackups,
   departures: ReadonlyMap<number, number>,
   lastArrivalSeconds: number,
   settled: OpenQuestions['settled'],
   twinBackups: ReadonlyMap<number, number>,
 ): OpenQuestions {
   const { content, stored } = reader;
+  const findUnlogged = createUnloggedFinder(index);
   const limits = new Map(
     guests
       .filter(({ guest, version }) => settled.get(guest.vmid) !== version)
@@ -60,6 +63,7 @@ export function findOpenQuestions(
           departures.get(guest.vmid) ?? 0,
           twinBackups.get(guest.vmid) ?? 0,
           findHandover(reader, guest),
+          findUnlogged(guest.vmid, content.listingsOf(guest.vmid)),
         ),
       ]),
   );
@@ -115,6 +119,34 @@ export function findUnexplainedBackups(
       .filter((seconds) => !isExplained(seconds * 1000));
     return times.length === 0 ? [] : [[vmid, Math.max(...times)]];
   });
+}
+
+/**
+ * Returns a function that gives the time of a VMID's newest backup that no backup task can have made, or 0. Only the
+ * newest backups are inspected, so another host's would otherwise count once an own one has followed it.
+ */
+function createUnloggedFinder({
+  runs,
+}: BackupIndex): (vmid: number, listings: readonly BackupListing[]) => number {
+  const byVmid = groupBy(runs, ({ vmid }) => vmid);
+  const firstsMs = [...groupBy(runs, ({ node }) => node).values()].map((own) => own.at(-1)?.startMs ?? 0);
+  const sinceMs = firstsMs.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...firstsMs);
+  const wasRunning = (vmid: number | null, ms: number): boolean =>
+    byVmid.get(vmid)?.some(({ startMs, endMs }) => startMs - 1_000 <= ms && ms <= (endMs ?? ms) + 1_000) ===
+    true;
+  return (vmid, listings) => {
+    let newest = 0;
+    for (const { ctime } of listings.flatMap(({ volumes }) => volumes))
+      if (
+        ctime !== null &&
+        ctime > newest &&
+        ctime * 1000 >= sinceMs &&
+        !wasRunning(null, ctime * 1000) &&
+        !wasRunning(vmid, ctime * 1000)
+      )
+        newest = ctime;
+    return newest;
+  };
 }
 
 /** Returns the latest time at which another guest may have had a guest's VMID; 0 if nothing suggests one. */

@@ -1,12 +1,15 @@
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { canSeeBackups } from '../../../../pve/permissions.ts';
 import { backupReadTimeoutMs, parseBackupName } from '../../../collect/backups/backupListing.ts';
 import type { RegisteredGuest } from '../../../collect/backups/guestRegistry.ts';
 import type { Ownership } from '../../../collect/backups/ownership.ts';
 import { findSeries } from '../../../collect/backups/seriesIndex.ts';
+import { isDeletedGuest } from '../../../collect/vmids/relateGuests.ts';
 import { deletionAfter, isNewSince, periodAt } from '../../../collect/vmids/vmidTimeline.ts';
 import type { Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
+import type { TaskHistory } from '../../probe/taskHistory.ts';
 import type { JobGuest } from './jobRetention.ts';
 
 /** An unprotected backup of another guest that may still be needed. */
@@ -41,7 +44,8 @@ export async function listEndangered(
   location: { readonly node: string; readonly storage: string },
 ): Promise<{ backups: EndangeredBackup[]; hasDoubt: boolean }> {
   const { vmid, kind } = guest;
-  const timeline = (await owners.readTasks()).timelines.of(vmid);
+  const tasks = await owners.readTasks();
+  const timeline = tasks.timelines.of(vmid);
   const backups: EndangeredBackup[] = [];
   let hasDoubt = false;
   for (const { volid, ctime } of await listPrunable(probe, { ...location, vmid })) {
@@ -58,7 +62,7 @@ export async function listEndangered(
       continue;
     }
     const isNeeded =
-      owner === undefined ? deletionAfter(timeline, kind, ctime) === undefined : needsOldBackups(owner, vmid);
+      owner === undefined ? !(await wasDeleted(tasks, backup, identity)) : needsOldBackups(owner, vmid);
     if (isNeeded || (includesClaimed && (await owners.findClaim(backup, [])) !== null))
       backups.push({
         ...backup,
@@ -68,6 +72,20 @@ export async function listEndangered(
       });
   }
   return { backups: backups.sort((a, b) => b.ctime - a.ctime), hasDoubt };
+}
+
+/** A deletion here says nothing about the guest of another host, whose backup the logs lack. */
+async function wasDeleted(
+  tasks: TaskHistory,
+  backup: Archive,
+  identity: GuestIdentity | null,
+): Promise<boolean> {
+  const { vmid, kind, ctime: atSeconds } = backup;
+  const timeline = tasks.timelines.of(vmid);
+  const deletion = deletionAfter(timeline, kind, atSeconds);
+  if (deletion === undefined) return false;
+  const isUnlogged = tasks.reachesBackTo(atSeconds) && (await tasks.hasCreatedBackup(backup)) === false;
+  return !isUnlogged || identity === null || isDeletedGuest({ timeline, identity, atSeconds }, deletion, []);
 }
 
 /** A guest that has moved needs the backups of its former VMID until it has one under its new VMID. */
