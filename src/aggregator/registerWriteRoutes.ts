@@ -75,6 +75,7 @@ export function registerWriteRoutes(
       alarms,
       backups,
       addressIndex,
+      history: store.history,
       clock,
     });
     const recovery = new RecoveryService(intent, store, sources);

@@ -3,14 +3,20 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { parse, stringify } from 'yaml';
+import {
+  doubtLabels,
+  guestRecoveryMessages,
+} from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { recoveryRoutes } from '../../src/contract/operate/recoveryRoutes.ts';
+import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { backupServer, nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { reinstall } from '../../src/simulator/world/disasters.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
@@ -229,6 +235,32 @@ describe('the clients of a recovery', () => {
     assert.deepEqual(vmidsIn(await warningsFor({ only: [100], guests: [{ vmid: 101 }, { vmid: 110 }] })), [
       '110',
     ]);
+  });
+
+  it('show in the row of a terminal why a guest stays off', async () => {
+    const [model = assert.fail()] = world('lab').guests.values();
+    const config = new Map([
+      ['name', 'old-wiki'],
+      ['onboot', '1'],
+      ['memory', '512'],
+      ['scsi0', 'local-lvm:vm-7950-disk-0,size=1G'],
+    ]);
+    const place = { node: 'lab-n01', storage: 'pbs', startedMs: Date.now() - 40 * 86_400_000 };
+    storeBackup(world('lab'), {
+      ...place,
+      guest: { ...model, type: 'qemu', vmid: 7950, config },
+      sizeBytes: 1024 ** 3,
+      notes: null,
+      isProtected: false,
+    });
+    const plan = async () => (await cli(0, 'recover 7950 --cluster lab --from-backups --dry-run')).stdout;
+    const explanation = messagePattern(guestRecoveryMessages.backupsEnded);
+    assert.match(await plan(), explanation);
+    const terminal = { isTTY: process.stdout.isTTY, columns: process.stdout.columns };
+    Object.assign(process.stdout, { isTTY: true, columns: 80 });
+    const shown = await plan().finally(() => Object.assign(process.stdout, terminal));
+    assert.ok(shown.includes(doubtLabels.backupsEnded()));
+    assert.doesNotMatch(shown, explanation);
   });
 
   it('name the line of each mistake in a plan', async () => {

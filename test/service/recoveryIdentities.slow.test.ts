@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
+import {
+  doubtLabels,
+  guestRecoveryMessages,
+} from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
 import type { RecoveryPlan } from '../../src/contract/operate/recovery.ts';
+import type { PveParams } from '../../src/pve/pveClient.ts';
 import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { reinstall } from '../../src/simulator/world/disasters.ts';
+import { stopGuest } from '../../src/simulator/world/guestJobs.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { parsePlanFile, toPlanFile } from '../../src/ui/recovery/planFile.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
@@ -170,6 +176,86 @@ describe('the guests of a recovery', function () {
     await site.run(90_000);
     await recover(site, { ...fromBackups, only: [103], guests: [{ vmid: 103, start: true }] });
     assert.deepEqual([site.guests.length, running()], [5, ['daily', 'deleted', 'monthly', 'weekly']]);
+  });
+
+  const doubtsOf = ({ guests }: RecoveryPlan) =>
+    guests
+      .flatMap(({ vmid, start, findings }) =>
+        start ? [] : `${vmid} ${findings.find(({ doubt }) => doubt)?.doubt}`,
+      )
+      .sort();
+
+  it('stay off, with the reason in their row, if the last run omitted them or they were renumbered', async () => {
+    // A missed run does not count on a weekend.
+    while (new Date(site.clock.now()).getUTCDay() !== 5) site.clock.sleep(86_400_000);
+    addLost(100, 'first', [0.5, 1.5, 2.5]);
+    addLost(101, 'deleted', [1.5, 2.5, 3.5]);
+    addLost(102, 'moved', [1.5, 2.5]);
+    addLost(103, 'weekly', [2.5, 9.5]);
+    addLost(104, 'third', [0.5, 1.5, 2.5]);
+    addLost(105, 'fourth', [0.1, 0.5, 1.5, 2.5]);
+    addLost(202, 'moved', [0.5]);
+    await watchSite(site);
+    assert.deepEqual(doubtsOf(await planFor(site, fromBackups)), [
+      `101 ${doubtLabels.missedRun()}`,
+      `102 ${doubtLabels.mayBeRenumbered({ vmid: 202 })}`,
+    ]);
+  });
+
+  it('start if the loss has interrupted the last run, or if two have one name', async () => {
+    while (new Date(site.clock.now()).getUTCDay() !== 5) site.clock.sleep(86_400_000);
+    for (const vmid of [100, 101, 102]) addLost(vmid, 'web', [0.51, 1.51, 2.51]);
+    for (const vmid of [103, 104]) addLost(vmid, 'web', [1.5, 2.5]);
+    await watchSite(site);
+    assert.deepEqual(doubtsOf(await planFor(site, fromBackups)), []);
+  });
+
+  it('stay off if another monitored cluster has them, although they are stopped there', async () => {
+    site.addSpare({ nodes: 1, guests: 0, storage: 'local-zfs' });
+    const { config } = addLost(100, 'remote', [1]);
+    const place = {
+      vmid: 100,
+      name: 'remote',
+      node: site.spare.node(0).name,
+      type: 'lxc',
+      storage: 'local-zfs',
+    } as const;
+    const original = putGuest(site.spare.actualState, place);
+    original.config.set('net0', config.get('net0') ?? '');
+    original.config.delete('onboot');
+    stopGuest(original);
+    addLost(101, 'lost', [1]);
+    await watchSite(site);
+    assert.deepEqual(doubtsOf(await planFor(site, fromBackups)), [`100 ${doubtLabels.onOtherCluster()}`]);
+  });
+
+  it('get a warning about the settings that are newer than their backups', async () => {
+    for (const vmid of [100, 101]) backUp(add(vmid, `ct-${vmid}`), [1]);
+    await watchSite(site);
+    const edit = (params: PveParams) =>
+      site.waitFor(site.operatorApi.write('PUT', `/nodes/${node}/lxc/100/config`, params));
+    await edit({
+      net0: 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:AB:CD:EF',
+      startup: 'order=2',
+      memory: 777,
+      onboot: 0,
+    });
+    await site.run(3_700_000);
+    await site.request('GET', '/fleet/backups');
+    reinstall(site.actualState);
+    await site.run(90_000);
+    const { guests } = await planFor(site, inPlace);
+    const settings = [
+      guestRecoveryMessages.macSetting({ key: 'net0', value: 'BC:24:11:AB:CD:EF' }),
+      guestRecoveryMessages.startupSetting({ value: 'order=2' }),
+      'memory',
+    ].join(', ');
+    assert.deepEqual(
+      guests.flatMap(({ vmid, findings }) =>
+        findings.flatMap(({ code, message }) => (code === 'settings_lost' ? [vmid, message] : [])),
+      ),
+      [100, guestRecoveryMessages.settingsLost({ settings })],
+    );
   });
 
   it('stay off if they were backed up while the new host ran, but not by it', async () => {

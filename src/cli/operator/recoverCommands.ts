@@ -6,7 +6,7 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import { shellWord } from '../../base/shellLine.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
-import type { RecoveryPlan, RecoveryProgress } from '../../contract/operate/recovery.ts';
+import type { PlannedGuest, RecoveryPlan, RecoveryProgress } from '../../contract/operate/recovery.ts';
 import { type RecoveryPlanRequest, recoveryRoutes as routes } from '../../contract/operate/recoveryRoutes.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { describeUnlisted, toPlanFile } from '../../ui/recovery/planFile.ts';
@@ -21,8 +21,10 @@ import {
   rootStepsOf,
   runLabel,
   sourceOffConfirmation,
+  statusWithDoubt,
   takenText,
   vmidsToRetire,
+  withoutRowDoubts,
 } from '../../ui/recovery/recoveryText.ts';
 import { recoveryViewMessages } from '../../ui/recovery/recoveryViewMessages.ts';
 import { CommandError, codeOf, collect, printNotes, UsageError } from '../commandLine.ts';
@@ -35,7 +37,7 @@ import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts
 import { printResult } from './output.ts';
 import { type ChoiceOptions, readChoices } from './recoveryChoices.ts';
 import { recoveryCliMessages as messages } from './recoveryCliMessages.ts';
-import { tableLines } from './table.ts';
+import { tableLines, terminalWidth } from './table.ts';
 
 interface Options extends ChoiceOptions {
   readonly save?: string;
@@ -270,22 +272,25 @@ function progressText({ state, progress, guests }: RecoveryProgress): string | n
 }
 
 function planLines(plan: RecoveryPlan): string[] {
+  const isTerminal = terminalWidth() !== null;
+  const saysWhy = (guest: PlannedGuest): boolean =>
+    isTerminal && statusWithDoubt(guest) !== guest.status_text;
   const stopped = plan.guests
-    .filter((guest) => guest.status === 'ready' && !guest.start && !guest.is_template)
+    .filter((guest) => guest.status === 'ready' && !guest.start && !guest.is_template && !saysWhy(guest))
     .map(formatGuestLabel);
   return [
     ...tableLines(
       messages.planColumns(),
       plan.guests.map((guest) => [
         formatGuestLabel(guest),
-        guest.status_text,
+        isTerminal ? statusWithDoubt(guest) : guest.status_text,
         takenText(guest),
         placeText(guest),
         guest.storage,
         guest.settings.join(', ') || null,
       ]),
     ),
-    ...groupFindings(plan, 20).map(({ message }) => message),
+    ...groupFindings(isTerminal ? withoutRowDoubts(plan) : plan, 20).map(({ message }) => message),
     ...(stopped.length === 0 ? [] : [messages.stayOff({ guests: formatNameList(stopped, 20) })]),
     ...roomLines(plan),
     ...rootStepsOf(plan).flatMap(({ text, commands }) => [

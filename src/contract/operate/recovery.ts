@@ -90,6 +90,7 @@ const guestFields = () => ({
 const findingSchema = lazyObject(() => ({
   ...planFindingSchema.shape,
   commands: z.array(z.string()).optional().catch(undefined).describe('The commands that the message quotes.'),
+  doubt: z.string().optional().catch(undefined).describe('Why the guest may not be lost, in a few words.'),
 }));
 export type RecoveryFinding = z.infer<typeof findingSchema>;
 

@@ -11,7 +11,14 @@ import type { FormFields } from '../forms/formFields.ts';
 import { buttons, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestField } from './recoveryFields.ts';
-import { groupFindings, placeText, rootStepsOf, takenText } from './recoveryText.ts';
+import {
+  groupFindings,
+  placeText,
+  rootStepsOf,
+  statusWithDoubt,
+  takenText,
+  withoutRowDoubts,
+} from './recoveryText.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
 const tones: Readonly<Record<PlannedGuest['status'], Tone>> = {
@@ -45,16 +52,18 @@ export function guestNotices(plan: RecoveryPlan): PlanNotice[] {
     ];
     return { tone: 'warn', text: instruction, blocks: commands.length === 0 ? [] : blocks };
   });
-  const findings = groupFindings(plan, maxNames).map(({ verdict, message, commands = [] }): PlanNotice => {
-    const label = (index: number): string =>
-      commands.length === 1 ? messages.copyCommand() : messages.copyNumbered({ number: index + 1 });
-    return {
-      // A blocked guest does not prevent the recovery of the others.
-      tone: verdict === 'permitted' ? 'neutral' : 'warn',
-      text: message,
-      blocks: commands.map((command, index) => buttons(copy(label(index), command))),
-    };
-  });
+  const findings = groupFindings(withoutRowDoubts(plan), maxNames).map(
+    ({ verdict, message, commands = [] }): PlanNotice => {
+      const label = (index: number): string =>
+        commands.length === 1 ? messages.copyCommand() : messages.copyNumbered({ number: index + 1 });
+      return {
+        // A blocked guest does not prevent the recovery of the others.
+        tone: verdict === 'permitted' ? 'neutral' : 'warn',
+        text: message,
+        blocks: commands.map((command, index) => buttons(copy(label(index), command))),
+      };
+    },
+  );
   return [...steps, ...findings];
 }
 
@@ -122,7 +131,7 @@ function guestRow(guest: PlannedGuest, fields: FormFields): ListRow {
         { checkbox: messages.include(named), isChecked: !isCleared && !isLeftOut, action: toggle },
         { link: named.guest, accessibleLabel: messages.changeNamed(named), action: setField(guestField, id) },
       ],
-      [{ coloredText: guest.status_text, tone: hasWarning ? 'warn' : tones[status], hint }],
+      [{ coloredText: statusWithDoubt(guest), tone: hasWarning ? 'warn' : tones[status], hint }],
       takenText(guest) ?? '',
       placeText(guest) ?? '',
       guest.storage ?? '',

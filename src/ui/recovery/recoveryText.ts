@@ -1,6 +1,7 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { groupBy } from '../../base/groupBy.ts';
+import { plainText } from '../../base/text.ts';
 import type {
   GuestProgress,
   Originals,
@@ -49,6 +50,16 @@ export function groupFindings({ guests }: RecoveryPlan, maxNames: number): Recov
       })),
     )
     .sort((a, b) => rank(a) - rank(b));
+}
+
+/** Removes the findings that {@link statusWithDoubt} stands for. The doubt about a guest that will start remains a warning. */
+export function withoutRowDoubts(plan: RecoveryPlan): RecoveryPlan {
+  const guests = plan.guests.map((guest) => {
+    const shown = guest.start ? undefined : guest.findings.find(({ doubt }) => doubt !== undefined);
+    const needsNoAdvice = shown?.code === 'may_be_deleted' || shown?.code === 'may_run_elsewhere';
+    return needsNoAdvice ? { ...guest, findings: guest.findings.filter((each) => each !== shown) } : guest;
+  });
+  return { ...plan, guests };
 }
 
 /** Takes the messages that several guests of a run share out of their rows, and returns each of them once. */
@@ -100,6 +111,12 @@ export function sourceOffConfirmation({ confirmation }: RecoveryPlan): Confirmat
 /** Formats a guest's VMID and node on the target; `null` if it has no place. */
 export function placeText({ new_vmid: vmid, node }: Pick<PlannedGuest, 'new_vmid' | 'node'>): string | null {
   return vmid === null || node === null ? null : messages.placeText({ vmid, node });
+}
+
+/** Returns a guest's status, followed by what suggests that it is not lost. */
+export function statusWithDoubt({ status_text: status, findings }: PlannedGuest): string {
+  const doubt = findings.find((finding) => finding.doubt !== undefined)?.doubt;
+  return doubt === undefined ? status : messages.statusWithDoubt({ status, doubt: plainText(doubt, 60) });
 }
 
 /** Formats the time of a backup. */

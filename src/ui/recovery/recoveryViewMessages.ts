@@ -53,6 +53,7 @@ export const recoveryViewMessages = defineMessages('recoveryView', {
   guestCount: '{count} {count:guest|guests}',
   status: 'Status',
   place: 'Target',
+  statusWithDoubt: '{status}: {doubt}',
   placeText: '{vmid} on {node}',
   notes: 'Notes',
   memoryOf: 'Memory of {node}',

@@ -16,7 +16,7 @@ import { firstRefusal } from '../guards/rules.ts';
 import { blocked, note, warning } from '../preflight/findings.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
 import { readTaskHistory } from '../probe/taskHistory.ts';
-import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
 import { checkSurvivingDisks } from './survivingDisks.ts';
@@ -67,7 +67,10 @@ export async function checkCopies(
   if (!hasVanishedHere) applyReplacement(context, draft, original, state);
   if (state.hasNamesake && !draft.existing?.isRunning) {
     draft.start &&= guest.choices.start === true;
-    addFindings(draft, warning('may_be_replaced', messages.namesake({ vmid }), 'start'));
+    addFindings(draft, {
+      ...warning('may_be_replaced', messages.namesake({ vmid }), 'start'),
+      doubt: doubtLabels.namesake(),
+    });
   }
   const wasViable = isViable(draft);
   if (state.state === 'unknown' || state.state === 'gone') await checkSurvivingDisks(context, draft);
@@ -123,7 +126,7 @@ function applyReplacement(
       ? messages.macReused({ guest: guestLabel(address) })
       : messages.macReusedElsewhere();
   const report = draft.start && replacement === 'running' ? blocked : warning;
-  addFindings(draft, report('may_be_replaced', text, 'start'));
+  addFindings(draft, { ...report('may_be_replaced', text, 'start'), doubt: doubtLabels.macReused() });
 }
 
 /** Gives the guests of each lost node one command that keeps their originals off. */
@@ -192,7 +195,10 @@ async function applyCopy(
   });
   if (finding?.verdict === 'permitted') {
     draft.status = 'recovered';
-    draft.findings.splice(0, Number.POSITIVE_INFINITY, finding);
+    draft.findings.splice(0, Number.POSITIVE_INFINITY, {
+      ...finding,
+      ...(!isOwn && !isOnTarget && { doubt: doubtLabels.onOtherCluster() }),
+    });
     return true;
   }
   draft.needsConfirmation ||= finding?.verdict === 'warning';

@@ -1,15 +1,30 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { RecoveryFinding } from '../../../contract/operate/recovery.ts';
+import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import { deletionAfter } from '../../collect/vmids/vmidTimeline.ts';
 import { warning } from '../preflight/findings.ts';
 import type { TaskHistory } from '../probe/taskHistory.ts';
-import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { hasMissedRun } from './hasMissedRun.ts';
+import { isOneGuest } from './lostGuests.ts';
 import type { PlanContext, StorageGuest } from './planContext.ts';
 import { haveCoexisted, lastBackupOf } from './storageGuests.ts';
 
 /** Finds the signs that a guest which is known only from its backups was not lost, but deleted or is still running. */
 
 const daySeconds = 86_400;
+
+/** Returns the warning that keeps a guest off, with its short form. */
+export function toDoubt(
+  code: 'may_be_deleted' | 'may_run_elsewhere',
+  reason: Exclude<keyof typeof doubtLabels, 'macReused'>,
+  { vmid = 0, days = 0 } = {},
+): RecoveryFinding {
+  return {
+    ...warning(code, messages[reason]({ vmid, days }), 'start'),
+    doubt: doubtLabels[reason]({ vmid }),
+  };
+}
 
 /**
  * Returns why each doubtful guest must not start unless the user says so.
@@ -20,12 +35,14 @@ export async function findDoubts(
   context: PlanContext,
   guests: readonly StorageGuest[],
   tasks: TaskHistory | null,
-): Promise<Map<StorageGuest, PlanFinding>> {
-  const doubts = new Map<StorageGuest, PlanFinding>();
+): Promise<Map<StorageGuest, RecoveryFinding>> {
+  const doubts = new Map<StorageGuest, RecoveryFinding>();
   const notedElsewhere = findNotedElsewhere(context, guests);
+  const monitored = findOnOtherClusters(context, guests);
   for (const guest of guests)
-    if (notedElsewhere.has(guest) || (await isFromOtherHost(context, guest, tasks)))
-      doubts.set(guest, warning('may_run_elsewhere', messages.fromOtherHost(), 'start'));
+    if (monitored.has(guest)) doubts.set(guest, toDoubt('may_run_elsewhere', 'onOtherCluster'));
+    else if (notedElsewhere.has(guest) || (await isFromOtherHost(context, guest, tasks)))
+      doubts.set(guest, toDoubt('may_run_elsewhere', 'fromOtherHost'));
 
   const own = guests.filter((guest) => !doubts.has(guest));
   // The other host may be the lost one, if its replacement was already running. Its guests therefore count too.
@@ -36,23 +53,58 @@ export async function findDoubts(
     const last = backups.find(({ taken_at: seconds }) => arrival === undefined || (seconds ?? 0) < arrival);
     return Math.max(max, last?.taken_at ?? 0);
   }, 0);
+  const lost = own.filter(({ isOnTarget }) => !isOnTarget);
+  const byName = groupBy(
+    own.filter((guest) => guest.identity?.name != null && !isNewGuest(context, guest, tasks)),
+    ({ identity }) => identity?.name,
+  );
   for (const guest of own) {
     const { vmid } = guest;
     const lastSeconds = lastBackupOf(guest);
     const rivals =
       byVmid.get(vmid)?.filter((other) => other !== guest && !isNewGuest(context, other, tasks)) ?? [];
     const lagSeconds = latestSeconds - lastSeconds;
-    const flag = (code: string, message: string) => doubts.set(guest, warning(code, message, 'start'));
+    const successor = byName.get(guest.identity?.name)?.find((other) => mayContinueAs(guest, other));
+    const flag = (...args: Parameters<typeof toDoubt>) => doubts.set(guest, toDoubt(...args));
     if (tasks && deletionAfter(tasks.timelines.of(vmid), guest.kind, lastSeconds))
-      flag('may_be_deleted', messages.deletedSince());
+      flag('may_be_deleted', 'deletedSince');
     else if (rivals.some((other) => own.includes(other) && haveSharedVmid(guest, other)))
-      flag('may_run_elsewhere', messages.vmidShared({ vmid }));
+      flag('may_run_elsewhere', 'vmidShared', { vmid });
     else if (rivals.some((other) => lastBackupOf(other) > lastSeconds && !haveSharedVmid(guest, other)))
-      flag('may_be_deleted', messages.vmidReused({ vmid }));
+      flag('may_be_deleted', 'vmidReused', { vmid });
+    else if (successor !== undefined) flag('may_be_deleted', 'mayBeRenumbered', { vmid: successor.vmid });
     else if (lagSeconds > usualLagSeconds(guest))
-      flag('may_be_deleted', messages.backupsEnded({ days: Math.floor(lagSeconds / daySeconds) }));
+      flag('may_be_deleted', 'backupsEnded', { days: Math.floor(lagSeconds / daySeconds) });
+    else if (hasMissedRun(guest, lost)) flag('may_be_deleted', 'missedRun');
   }
   return doubts;
+}
+
+/** An unreachable cluster may be the lost host under its former name. */
+function findOnOtherClusters(
+  { sources, choices }: PlanContext,
+  guests: readonly StorageGuest[],
+): Set<StorageGuest> {
+  const isOther = (cluster: string): boolean =>
+    cluster !== choices.source && cluster !== choices.target && sources.errorOf(cluster) === null;
+  const byVmid = groupBy(
+    sources.fleetGuests().filter(({ cluster, profile }) => profile != null && isOther(cluster)),
+    ({ vmid }) => vmid,
+  );
+  const isOnOther = (guest: StorageGuest): boolean =>
+    (byVmid.get(guest.vmid) ?? []).some(
+      (row) => row.kind === guest.kind && isOneGuest(guest, { ...guest, identity: lastIdentityOf(row) }),
+    );
+  return new Set(guests.filter((guest) => guest.identity !== null && isOnOther(guest)));
+}
+
+/** Whether a guest's backups end where those of a namesake begin. A restore can give a guest new IDs. */
+function mayContinueAs(guest: StorageGuest, other: StorageGuest): boolean {
+  if (other.vmid === guest.vmid || other.kind !== guest.kind) return false;
+  const lagSeconds = lastBackupOf(other) - lastBackupOf(guest);
+  // Two guests with one name can each have a single backup from the same run.
+  const mayBeOneRun = lagSeconds < daySeconds / 2 && guest.backups.length === 1;
+  return lagSeconds > 0 && !mayBeOneRun && !haveCoexisted(guest, other);
 }
 
 /** A renumbered guest has lived beside the earlier owner of its VMID, but under another one. */

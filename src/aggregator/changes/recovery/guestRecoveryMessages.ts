@@ -93,6 +93,14 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   disksNotChecked: '{storages} could not be searched for surviving disks. Plan again when it responds.',
   backupOld: 'The backup lacks the last {days} days of changes.',
   networkChanged: 'The bridge or VLAN of {keys} has changed since the backup. Correct it after the restore.',
+  settingsLost:
+    'These settings were changed after the backup, and will be lost: {settings}. Set them again after the restore.',
+  macSetting: 'MAC address of {key} ({value})',
+  addressSetting: 'IP address of {key} ({value})',
+  startupSetting: 'start order ({value})',
+  noStartup: 'none',
+  nameSetting: 'name ({value})',
+  sizeSetting: 'size of {key} ({value})',
   backupOnSource:
     '{storage} depends on the source, so it could not be read after a loss. Keep a copy of the backups elsewhere, and attach that instead.',
   backupMayBeOnSource: '{storage} may depend on the source. Check that it could be read after a loss.',
@@ -114,6 +122,11 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     'The task log shows that its VMID was deleted after this backup. It starts only if you choose to start it.',
   backupsEnded:
     'Its backups ended {days} {days:day|days} before those of other guests, so it may have been deleted or moved. It starts only if you choose to start it.',
+  missedRun:
+    'The other guests of its backup job were backed up again without it, so it may have been deleted or moved. It starts only if you choose to start it.',
+  mayBeRenumbered:
+    'A guest with its name was backed up as VMID {vmid} later, so this one may be its former copy. It starts only if you choose to start it.',
+  onOtherCluster: 'Another monitored cluster has this guest. It starts only if you choose to start it.',
   notRecorded:
     'It is not among the last known guests, so it may have been deleted or may run on another host. It starts only if you choose to start it.',
   macReused:
@@ -230,4 +243,20 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
   stopLabel: 'Shut down, or else stop',
   jobOffLabel: 'Remove from the backup job {job}',
   poolOffLabel: 'Remove from the pool {pool}, which {job} backs up',
+});
+
+/** Why a guest may not be lost, for its row in a plan. The message with the same key explains each. */
+export const doubtLabels = defineMessages('recoveryDoubt', {
+  fromOtherHost: 'from another host?',
+  onOtherCluster: 'on another cluster',
+  vmidShared: 'two hosts use its VMID',
+  vmidReused: 'VMID reused later',
+  deletedSince: 'deleted after backup',
+  backupsEnded: 'backups ended early',
+  missedRun: 'not in last backup run',
+  mayBeRenumbered: 'renumbered to {vmid}?',
+  notRecorded: 'not a last known guest',
+  superseded: 'older copy of {vmid}',
+  macReused: 'MAC address in use',
+  namesake: 'replaced by a new guest?',
 });

@@ -1,5 +1,4 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -56,7 +55,7 @@ export interface Candidate extends Pick<SavedGuest, 'vmid' | 'name' | 'node' | '
   /** Its backups on `from_storage`. */
   readonly series?: StorageGuest;
   /** Why it may not be lost at all. */
-  readonly doubt?: PlanFinding | undefined;
+  readonly doubt?: RecoveryFinding | undefined;
   /** Whether it was marked as not needed, or came back after an earlier loss and was gone before the latest one. */
   readonly isObsolete?: boolean;
 }

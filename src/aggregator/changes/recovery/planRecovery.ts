@@ -17,6 +17,7 @@ import { chooseBackup } from './chooseBackup.ts';
 import { foreseeRights } from './foreseeRights.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { wasInUse } from './lostGuests.ts';
+import { findLostSettings } from './lostSettings.ts';
 import { MissingRights } from './missingRights.ts';
 import { placeGuest } from './placeGuest.ts';
 import {
@@ -201,7 +202,10 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       const couldStart =
         draft.status !== 'recovered' && !existing?.isRunning && backup?.config.values.template !== '1';
       if (guest.doubt !== undefined && couldStart) addFindings(draft, guest.doubt);
-      if (isViable(draft)) await checkBackupSurvival(context, draft);
+      if (!isViable(draft)) return;
+      if (existing === undefined && !context.isDrill)
+        addFindings(draft, ...(await findLostSettings(context, guest, draft.backup)));
+      await checkBackupSurvival(context, draft);
     },
   );
   // Within a group, small guests come first, so that they do not wait for a long restore.

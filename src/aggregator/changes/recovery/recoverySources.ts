@@ -1,4 +1,5 @@
 import type { FleetError } from '../../../contract/model/fleetError.ts';
+import type { SettingChange } from '../../../contract/model/history.ts';
 import type { StorageSite } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
@@ -16,6 +17,13 @@ export interface RecoverySources {
   readSaved(cluster: string): Promise<SavedSource>;
   /** Returns the storages that a cluster had when it was last read, or before an open loss. */
   readStorages(cluster: string): Promise<StorageConfig[]>;
+  /** Returns the changes that a guest's settings had in a period, oldest first. */
+  readSettingChanges(
+    cluster: string,
+    vmid: number,
+    sinceMs: number,
+    untilMs: number,
+  ): Promise<SettingChange[]>;
   /** Returns the last known guests of all clusters. */
   fleetGuests(): readonly SavedGuest[];
   /** Returns why the last poll of a cluster failed, or `null`. */

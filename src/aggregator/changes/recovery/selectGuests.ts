@@ -1,11 +1,9 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
-import { warning } from '../preflight/findings.ts';
 import { readTaskHistory } from '../probe/taskHistory.ts';
 import { assignChoices } from './assignChoices.ts';
-import { findDoubts, isNewGuest } from './doubtfulGuests.ts';
+import { findDoubts, isNewGuest, toDoubt } from './doubtfulGuests.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { isKnownBackup, isOneGuest, isRecoveryOf, matchOf, vmidsOf } from './lostGuests.ts';
 import type { Candidate, LostGuest, PlanContext, StorageGuest } from './planContext.ts';
@@ -90,7 +88,7 @@ function vanishedGuests({ choices, saved, earlier, sources, facts }: PlanContext
     return {
       ...guest,
       isObsolete: loss === 'closed' && closedAtMs < lastLossMs,
-      ...(hasLeft && choices.from_backups && { doubt: unlistedWarning() }),
+      ...(hasLeft && choices.from_backups && { doubt: toDoubt('may_be_deleted', 'notRecorded') }),
     };
   });
 }
@@ -110,10 +108,6 @@ function mergeRecords(rows: readonly Candidate[]): Candidate[] {
   }
   const rank = (row: Candidate): number => (row.isObsolete ? 2 : Number(!hasBackup(row)));
   return guests.sort((a, b) => rank(a) - rank(b));
-}
-
-function unlistedWarning(): PlanFinding {
-  return warning('may_be_deleted', messages.notRecorded(), 'start');
 }
 
 function hasBackup({ copies }: Candidate): boolean {
@@ -149,7 +143,8 @@ async function addStorageGuests(context: PlanContext, recorded: readonly Candida
     const { start = null } = tasks?.currentPeriodOf(vmid).line ?? {};
     if (isNewGuest(context, series, tasks) && (hasRival || start === 'created' || start === 'cloned'))
       continue;
-    const doubt = doubts.get(series) ?? (areLostGuestsKnown ? unlistedWarning() : undefined);
+    const doubt =
+      doubts.get(series) ?? (areLostGuestsKnown ? toDoubt('may_be_deleted', 'notRecorded') : undefined);
     const name = identity?.name ?? null;
     const node = choices.source_node ?? null;
     unrecorded.push(

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { generatedIdsOf } from '../../../pve/guestIdentity.ts';
 import { blocked, warning } from '../preflight/findings.ts';
-import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { matchOf, savedIdentityOf } from './lostGuests.ts';
 import {
   addFindings,
@@ -61,7 +61,10 @@ export function markSuperseded({ earlier, choices }: PlanContext, all: readonly 
       if (hasCoexisted && (ran(draft) === 1 || !draft.start)) continue;
       draft.start = false;
       if (!hasCoexisted && own.start !== false) draft.status = 'skipped';
-      addFindings(draft, warning('superseded', messages.superseded({ vmid: kept.guest.vmid }), 'start'));
+      addFindings(draft, {
+        ...warning('superseded', messages.superseded({ vmid: kept.guest.vmid }), 'start'),
+        doubt: doubtLabels.superseded({ vmid: kept.guest.vmid }),
+      });
     }
   }
 }

@@ -8,6 +8,7 @@ import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';
 import type { BackupSources, FleetBackupReader } from '../../collect/details/fleetBackups.ts';
 import { VmidTimelines } from '../../collect/vmids/vmidTimeline.ts';
+import type { HistoryStore } from '../../store/records/historyStore.ts';
 
 interface Options extends Pick<BackupSources, 'maps' | 'getTracker'> {
   readonly addressIndex: FleetAddressIndex;
@@ -15,11 +16,13 @@ interface Options extends Pick<BackupSources, 'maps' | 'getTracker'> {
   readonly alarms: AlarmEngine;
   readonly backups: FleetBackupReader;
   readonly inventory: BackupInventory;
+  readonly history: Pick<HistoryStore, 'page'>;
   readonly clock: Clock;
 }
 
 const replicationMaxAgeMs = 30_000;
 const addressWaitMs = 2_000;
+const maxSettingEvents = 200;
 
 /** Gives recoveries access to what the collector has read and saved. */
 export function createRecoverySources({
@@ -30,6 +33,7 @@ export function createRecoverySources({
   maps,
   getTracker,
   addressIndex,
+  history,
   clock,
 }: Options): RecoverySources {
   const errorOf = (cluster: string) => collector.records(cluster)?.clusters[0]?.freshness.error ?? null;
@@ -59,6 +63,16 @@ export function createRecoverySources({
         hasAllGuests: report?.hasAllGuests === true,
         lastSeenMs: report?.cluster.lastKnownAtMs ?? clock.now(),
       };
+    },
+    async readSettingChanges(cluster, vmid, sinceMs, untilMs) {
+      const { events } = await history.page(
+        { cluster, vmid, kinds: ['config'], sinceMs, untilMs },
+        null,
+        maxSettingEvents,
+      );
+      return events
+        .toReversed()
+        .flatMap(({ settings, result }) => (result === 'requested' ? [] : (settings ?? [])));
     },
     fleetGuests: () =>
       collector.readers.flatMap(({ key }) => [...(inventory.get(key)?.guests.values() ?? [])]),
