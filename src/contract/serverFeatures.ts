@@ -13,6 +13,8 @@ const firstReleases = {
   advisoryAlarms: '0.8.0',
   /** `untilMs` in a dismissal, which otherwise lasts 30 days. */
   dismissalDuration: '0.8.0',
+  /** `unknown_owner` in a request for volumes. */
+  unknownOwner: '0.9.0',
 } as const;
 
 export type ServerFeature = keyof typeof firstReleases;

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { doubtMessages } from '../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
+import { backupGroupMessages } from '../../src/aggregator/changes/space/backupGroupMessages.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { operatorMessages } from '../../src/cli/operator/operatorMessages.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { runBackupJob } from '../../src/simulator/world/backupJobs.ts';
+import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
 import type { PageType } from '../../src/ui/host/pageTypes.ts';
@@ -116,6 +119,69 @@ describe('Free Space', () => {
     assert.ok(exists());
     await cli(people.tom, 'execute 1 --confirm local-zfs');
     assert.ok(!exists());
+  });
+
+  /** Leaves two backups of a guest that no task has created or deleted. */
+  function addStrayBackups(): () => number {
+    const guest = { ...(world().guests.get(500) ?? assert.fail()), vmid: 7950 };
+    guest.config = new Map([
+      ['name', 'stray-with-a-rather-long-name'],
+      ['memory', '512'],
+    ]);
+    for (const days of [1, 2]) {
+      const place = { node: 'pve1', storage: 'nas', startedMs: Date.now() - days * 86_400_000 };
+      storeBackup(world(), { ...place, guest, sizeBytes: 1024 ** 3, notes: null, isProtected: false });
+    }
+    return () => world().volumes.listByGuest(7950).length;
+  }
+  const doubt = doubtMessages.foreignBackup({ guest: 'VM 7950 (stray-with-a-rather-long-name)' });
+
+  it('deletes the backups of an unknown owner as one row, and shows both people the doubt', async () => {
+    const count = addStrayBackups();
+    const nas = 'storage:main.lab/nas';
+    const page = createPage(flows.context, 'proxbox.capacity', nas) ?? assert.fail();
+    page.setVisible?.(true);
+    await flows
+      .until(() => pageText(page.build(Date.now())).includes(backupGroupMessages.unknown_owner()))
+      .finally(() => page.dispose());
+    flows.answers.push('VM 7950', 'not needed');
+    await runPageAction(flows.context, { kind: 'freeSpace', id: nas });
+    assert.ok(flows.shown.prompts.at(-1)?.text.includes(doubt), JSON.stringify(flows.shown.prompts));
+    flows.dispose();
+    flows = await openFlows(service, 'aggregator', 'tom');
+    await flows.run('deletion.execute', 'request/main/1', 'nas');
+    assert.ok(flows.shown.prompts.at(-1)?.text.includes(doubt));
+    assert.equal(count(), 0);
+  });
+
+  it('lists backups by guest only in a terminal, and deletes those of an unknown owner on demand', async () => {
+    const count = addStrayBackups();
+    const cli = (key: string, line: string) =>
+      runCommand(
+        line.split(' '),
+        { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: key },
+        runOperatorCommandLine,
+      );
+    const list = () => cli(people.mira, 'free-space nas --cluster lab');
+    assert.equal((await list()).stdout.match(/vzdump-qemu-7950/g)?.length, 2);
+    const terminal = { isTTY: process.stdout.isTTY, columns: process.stdout.columns };
+    Object.assign(process.stdout, { isTTY: true, columns: 80 });
+    const { stdout, stderr } = await list().finally(() => Object.assign(process.stdout, terminal));
+    assert.match(stdout, /\(VM 7950\) +2 +2 GiB/);
+    assert.deepEqual(
+      `${stdout}${stderr}`.split('\n').filter(({ length }) => length > 80),
+      [],
+    );
+    for (const guest of ['7950', '7951'])
+      assert.notEqual((await cli(people.mira, `delete-backups nas ${guest} --cluster lab`)).code, 0);
+    assert.ok(
+      (await cli(people.mira, 'delete-backups nas 7950 --cluster lab --unknown-owner')).stdout.includes(
+        doubt,
+      ),
+    );
+    assert.ok((await cli(people.tom, 'approve 1 --confirm nas')).stderr.includes(doubt));
+    await cli(people.tom, 'execute 1 --confirm nas');
+    assert.equal(count(), 0);
   });
 
   it('asks for the cluster of a shared storage if the server has several', async () => {

@@ -70,6 +70,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('upload', async () => (await import('./uploadCommand.ts')).uploadCommand),
   entry('freeSpace', async () => (await import('./spaceCommands.ts')).freeSpaceCommand),
   entry('deleteVolumes', async () => (await import('./spaceCommands.ts')).deleteVolumesCommand),
+  entry('deleteBackups', async () => (await import('./spaceCommands.ts')).deleteBackupsCommand),
   entry('thinBackups', async () => (await import('./spaceCommands.ts')).thinBackupsCommand),
   entry('setRetention', async () => (await import('./retentionCommands.ts')).setRetentionCommand),
   entry('approvals', async () => (await import('./approvalCommands.ts')).approvalsCommand),

@@ -62,6 +62,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   upload: ['debian-13.iso local --node pve1', 'noble.img nas --filename noble.qcow2'],
   'free-space': ['local-lvm --node pve1'],
   'delete-volumes': ['local-lvm local-lvm:vm-101-disk-1 --node pve1'],
+  'delete-backups': ['nas 105', 'nas old-wiki --unknown-owner'],
   'thin-backups': ['nas keep-daily=7,keep-weekly=4 --dry-run'],
   'set-retention': ['nightly --dry-run', 'nightly keep-daily=7,keep-weekly=4'],
   approvals: ['', '12'],

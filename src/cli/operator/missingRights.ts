@@ -23,6 +23,7 @@ const commandNeeds: Readonly<Record<string, AccessNeed>> = {
   'retire-originals': 'operate_guests',
   'set-retention': 'set_retention',
   'delete-volumes': 'space',
+  'delete-backups': 'delete_volumes',
   'thin-backups': 'delete_volumes',
 };
 

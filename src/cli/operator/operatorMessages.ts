@@ -105,6 +105,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   upload: 'upload an image or a template to a storage',
   freeSpace: 'list what can be deleted from a storage',
   deleteVolumes: 'request the deletion of unused volumes',
+  deleteBackups: 'request the deletion of the backups of former guests',
   thinBackups: 'request the deletion of older backups on a storage',
   setRetention: 'preview and change how many backups a job keeps',
   deleteTestCopies: "approve and delete all copies of a request's test restore",
@@ -135,6 +136,9 @@ export const operatorMessages = defineMessages('cliOperator', {
   retentionArgument: 'such as keep-daily=7,keep-weekly=4; by default, one that fits the storage',
   enableJobOption: 'request to enable the job, by default with its own retention',
   addGuestsOption: 'request to add guests, by default with its own retention',
+  volumesOption: 'list each backup in a terminal too, instead of each guest',
+  unknownOwnerOption: 'also accept backups whose guest is unknown or marked as not needed',
+  backupGuestArgument: 'a VMID or a name that "proxbox free-space" lists',
   oldBackupsOption: 'also accept older backups of existing guests',
   confirmRetention: 'Set the retention of {job}?',
   autoRetentionOption: 'without --retention, use the retention that the aggregator proposes for the storage',
@@ -205,7 +209,20 @@ export const operatorMessages = defineMessages('cliOperator', {
   volumeRequestsOpen:
     '{count} {count:request|requests} for a storage, a drill or a backup job {count:is|are} not listed. Add --all.',
   deleteVolumesHint: 'To request their deletion, run "proxbox delete-volumes".',
+  deleteBackupsHint: 'To delete the backups of a deleted guest, run "proxbox delete-backups".',
+  unknownOwnerHint:
+    'If you are sure that the backups of an unknown or unneeded guest can go, run "proxbox delete-backups" with --unknown-owner.',
+  backupGroupsUnsupported:
+    '{origin} cannot delete backups by guest or of an unknown owner. Update the aggregator.',
+  noBackupsOf: '{storage} lists no backups of {guest}. Use a VMID or a name from "proxbox free-space".',
+  needsUnknownOwner: '{doubt} To request their deletion anyway, add --unknown-owner.',
+  backupsKept: 'No backup of {guest} can be deleted. {reason}',
+  backupsInUse:
+    'That guest is in use. To delete older backups of this cluster\'s guests, use "proxbox thin-backups".',
+  partOfBackups: 'The request has the first {max} backups. Repeat the command for the others.',
+  backupGroupColumns: 'GUEST,BACKUPS,SIZE,NEWEST,VERDICT',
   volumeColumns: 'VOLUME,TYPE,SIZE,AGE,FREES',
+  keptShortColumns: 'NOT OFFERED,TYPE,SIZE,AGE',
   keptVolumeColumns: 'NOT OFFERED,TYPE,SIZE,AGE,REASON',
   requestCopyColumns: 'GUEST,RESULT',
   requestVolumeColumns: 'VOLUME,TYPE,SIZE,AGE,RESULT',

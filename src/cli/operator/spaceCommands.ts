@@ -1,27 +1,39 @@
 import type { Command } from 'commander';
 import { systemClock } from '../../base/clock.ts';
 import { formatAge } from '../../base/format.ts';
-import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { groupBy } from '../../base/groupBy.ts';
+import { longTimeoutMs, readServerFeature } from '../../client/apiCaller.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
-import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
-import { maxRequestVolumes } from '../../contract/intent/reclaimableSpace.ts';
+import type {
+  DeletableVolume,
+  KeptVolume,
+  ReclaimableSpace,
+} from '../../contract/intent/reclaimableSpace.ts';
+import {
+  deletableBackupsOf,
+  maxRequestVolumes,
+  requestOptionsFor,
+} from '../../contract/intent/reclaimableSpace.ts';
 import { validateRetention } from '../../contract/operate/retention.ts';
 import { thinningLines } from '../../ui/text/retentionText.ts';
 import { retentionViewMessages } from '../../ui/text/retentionViewMessages.ts';
 import {
   emptyListText,
   freedText,
+  groupCells,
+  groupNotes,
   sizeText,
   volumeCells,
   volumeLossWarning,
+  withoutGrouped,
 } from '../../ui/text/volumeText.ts';
-import { printNotes, UsageError } from '../commandLine.ts';
+import { CommandError, printNotes, UsageError, wrapWords } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { printRequest } from './approvalCommands.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
-import { tableLines } from './table.ts';
+import { tableLines, terminalWidth } from './table.ts';
 import { clusterOfNodes } from './targets.ts';
 
 /** The commands that list unused volumes, and request their deletion. */
@@ -30,6 +42,8 @@ interface Options {
   readonly node?: string;
   readonly reason?: string;
   readonly oldBackups?: true;
+  readonly unknownOwner?: true;
+  readonly volumes?: true;
 }
 
 function withStorage(command: Command): Command {
@@ -37,7 +51,7 @@ function withStorage(command: Command): Command {
 }
 
 export const freeSpaceCommand = defineCommand<Options>(
-  withStorage,
+  (command) => withStorage(command).option('--volumes', messages.volumesOption()),
   async (server, [storage = ''], options) => {
     const { node } = options;
     const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
@@ -46,8 +60,20 @@ export const freeSpaceCommand = defineCommand<Options>(
       query: { node },
       timeoutMs: longTimeoutMs,
     });
-    printResult(options, list, () => describe(list, systemClock.now()));
-    if (list.has_guest_backups && !options.json) printNotes(messages.thinHint());
+    const width = options.volumes ? null : terminalWidth();
+    printResult(options, list, () => describeSpace(list, systemClock.now(), width));
+    const offersDoubtful = list.optional_volumes?.some(({ doubt }) => doubt !== undefined);
+    const hints = [
+      offersDoubtful && messages.unknownOwnerHint(),
+      list.has_guest_backups && messages.thinHint(),
+    ];
+    if (!options.json)
+      printNotes(
+        ...wrapAll(
+          hints.flatMap((hint) => hint || []),
+          width,
+        ),
+      );
     const isEmpty = list.volumes.length + list.snapshots.length === 0;
     return isEmpty && list.may_hide_volumes ? exitCodes.unknown : exitCodes.ok;
   },
@@ -58,18 +84,73 @@ export const deleteVolumesCommand = defineCommand<Options>(
     withStorage(command)
       .argument('<VOLUME...>')
       .option('--old-backups', messages.oldBackupsOption())
+      .option('--unknown-owner', messages.unknownOwnerOption())
       .option('--reason <TEXT>', messages.requestReasonOption()),
   async (server, [storage = '', ...volumes], options) => {
     const { node, reason } = options;
     const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
+    if (options.unknownOwner && !(await readServerFeature(server.call, 'unknownOwner')))
+      throw new CommandError(messages.backupGroupsUnsupported({ origin: server.origin }));
     const request = await server.call(intentRoutes.createVolumeRequest, {
-      body: { cluster, storage, node, volumes, reason, old_backups: options.oldBackups },
+      body: {
+        cluster,
+        storage,
+        node,
+        volumes,
+        reason,
+        old_backups: options.oldBackups,
+        unknown_owner: options.unknownOwner,
+      },
       timeoutMs: longTimeoutMs,
     });
     printRequest(options, request, [volumeLossWarning(request.volumes ?? [])]);
     return exitCodes.ok;
   },
 );
+
+/** Requests the deletion of the backups in some rows of `free-space`. */
+export const deleteBackupsCommand = defineCommand<Options>(
+  (command) =>
+    withStorage(command)
+      .argument('<GUEST...>', messages.backupGuestArgument())
+      .option('--unknown-owner', messages.unknownOwnerOption())
+      .option('--reason <TEXT>', messages.requestReasonOption()),
+  async (server, [storage = '', ...guests], options) => {
+    const { node, reason } = options;
+    const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
+    const list = await server.call(intentRoutes.reclaimableSpace, {
+      params: { cluster, storage },
+      query: { node },
+      timeoutMs: longTimeoutMs,
+    });
+    if (list.backup_groups === undefined)
+      throw new CommandError(messages.backupGroupsUnsupported({ origin: server.origin }));
+    const all = [...new Set(guests.flatMap((guest) => selectBackups(list, guest, options)))];
+    const chosen = all.slice(0, maxRequestVolumes);
+    const volumes = chosen.map(({ volume }) => volume);
+    const request = await server.call(intentRoutes.createVolumeRequest, {
+      body: { cluster, storage, node, volumes, reason, ...requestOptionsFor(chosen) },
+      timeoutMs: longTimeoutMs,
+    });
+    printRequest(options, request, [volumeLossWarning(request.volumes ?? [])]);
+    if (all.length > chosen.length) printNotes(messages.partOfBackups({ max: maxRequestVolumes }));
+    return exitCodes.ok;
+  },
+);
+
+/** Returns the deletable backups of the rows with a VMID or a name. @throws CommandError */
+function selectBackups(list: ReclaimableSpace, guest: string, { unknownOwner }: Options): DeletableVolume[] {
+  const rows = list.backup_groups?.filter(({ vmid, name }) => guest === String(vmid) || guest === name) ?? [];
+  const deletable = rows.flatMap((row) => deletableBackupsOf(list, row));
+  const accepted = deletable.filter(({ doubt }) => unknownOwner || doubt === undefined);
+  if (accepted.length > 0) return accepted;
+  const [row] = rows;
+  const doubt = deletable[0]?.doubt;
+  if (row === undefined) throw new CommandError(messages.noBackupsOf({ guest, storage: list.storage }));
+  if (doubt !== undefined) throw new CommandError(messages.needsUnknownOwner({ doubt }));
+  const reason = row.message ?? messages.backupsInUse();
+  throw new CommandError(messages.backupsKept({ guest, reason }));
+}
 
 export const thinBackupsCommand = defineCommand<Options>(
   (command) =>
@@ -124,21 +205,42 @@ function describeThinning(list: ReclaimableSpace, nowMs: number): string[] {
   ];
 }
 
-/** No table is fitted to the terminal, because a shortened ID or command cannot be copied. */
-function describe(list: ReclaimableSpace, nowMs: number): string[] {
-  const { volumes, snapshots, kept, notes } = list;
+function wrapAll(lines: readonly string[], width: number | null): string[] {
+  return lines.flatMap((line) => (width === null ? line : wrapWords(line, width)));
+}
+
+/**
+ * Lists backups by guest if a terminal's width is given, and else by volume. The other tables are never fitted, because
+ * a shortened ID or command cannot be copied.
+ */
+function describeSpace(list: ReclaimableSpace, nowMs: number, width: number | null): string[] {
+  const { volumes, snapshots, notes } = list;
+  const groups = width === null ? [] : (list.backup_groups ?? []);
+  const [listed, kept] =
+    width === null ? [volumes, list.kept] : [withoutGrouped(list, volumes), withoutGrouped(list, list.kept)];
+  const deletable = groups.filter((group) => group.deletable.length > 0);
   const paragraphs = [
     tableLines(
       messages.volumeColumns(),
-      volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
+      listed.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
       null,
     ),
-    volumes.length + snapshots.length === 0 ? [emptyListText(list)] : [],
-    [
-      ...(volumes.length === 0 ? [] : [freedText(volumes)]),
-      ...notes,
-      ...(volumes.some((row) => row.missing_privilege === null) ? [messages.deleteVolumesHint()] : []),
-    ],
+    tableLines(
+      messages.backupGroupColumns(),
+      groups.map((group) => groupCells(group, nowMs)),
+      width,
+    ),
+    wrapAll(groupNotes(groups), width),
+    wrapAll(volumes.length + deletable.length + snapshots.length === 0 ? [emptyListText(list)] : [], width),
+    wrapAll(
+      [
+        ...(listed.length === 0 ? [] : [freedText(listed)]),
+        ...notes,
+        ...(listed.some((row) => row.missing_privilege === null) ? [messages.deleteVolumesHint()] : []),
+        ...(deletable.some(({ verdict }) => verdict === 'deleted') ? [messages.deleteBackupsHint()] : []),
+      ],
+      width,
+    ),
     tableLines(
       messages.rootCommandColumns(),
       volumes.flatMap(({ missing_privilege: privilege, node, command }) =>
@@ -151,11 +253,28 @@ function describe(list: ReclaimableSpace, nowMs: number): string[] {
       snapshots.map(({ name, vmid, created_at: at }) => [name, vmid, formatAge(nowMs - at * 1000)]),
       null,
     ),
-    tableLines(
-      messages.keptVolumeColumns(),
-      kept.map((volume) => [...volumeCells(volume, nowMs), volume.message]),
-      null,
-    ),
+    keptLines(kept, nowMs, width),
   ];
   return paragraphs.flatMap((lines) => (lines.length === 0 ? [] : ['', ...lines])).slice(1);
+}
+
+/** A terminal gets each reason once, below its volumes. */
+function keptLines(kept: readonly KeptVolume[], nowMs: number, width: number | null): string[] {
+  if (width === null)
+    return tableLines(
+      messages.keptVolumeColumns(),
+      kept.map((row) => [...volumeCells(row, nowMs), row.message]),
+      null,
+    );
+  return [...groupBy(kept, ({ message }) => message)]
+    .flatMap(([message, rows]) => [
+      '',
+      ...tableLines(
+        messages.keptShortColumns(),
+        rows.map((row) => volumeCells(row, nowMs)),
+        null,
+      ),
+      ...wrapWords(message, width),
+    ])
+    .slice(1);
 }

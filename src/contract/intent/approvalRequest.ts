@@ -320,6 +320,10 @@ export const newVolumeRequestSchema = lazyStrictObject(() => ({
   node: z.string().min(1).max(63).optional(),
   volumes: z.array(z.string().min(1).max(400)).min(1).max(maxRequestVolumes),
   old_backups: z.boolean().optional().describe('Also accepts older backups of existing guests.'),
+  unknown_owner: z
+    .boolean()
+    .optional()
+    .describe('Also accepts backups whose guest is unknown or marked as not needed. Each gets a `doubt`.'),
   reason: z.string().trim().max(255).pipe(plainLine).optional(),
 }));
 export type VolumeRequestInput = z.infer<typeof newVolumeRequestSchema>;

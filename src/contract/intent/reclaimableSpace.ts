@@ -18,8 +18,9 @@ const volumeFields = () => ({
     'backup',
     'test_copy',
     'old_backup',
+    'unknown_backup',
   ]).describe(
-    'What it is. `image` is an ISO image or a file to import, and `template` a container template. An `old_backup` belongs to an existing guest, and is listed only on demand. Only requests list a `test_copy`.',
+    'What it is. `image` is an ISO image or a file to import, and `template` a container template. An `old_backup` belongs to an existing guest, and is listed only on demand. An `unknown_backup` has a `doubt`. Only requests list a `test_copy`.',
   ),
   vmid: lenientNumber.describe('The VMID in its name.'),
   size_bytes: lenientNumber.describe('Its nominal size.'),
@@ -30,6 +31,11 @@ const deletableFields = () => ({
   ...volumeFields(),
   freed_bytes: lenientNumber.describe('The space that deleting it frees; `null` if that is unknown.'),
   fingerprint: z.string().describe('Changes if the volume or its guest is replaced.'),
+  doubt: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('For an `unknown_backup`: its guest, and why that may still need it, as sentences.'),
 });
 
 const deletableVolumeSchema = lazyObject(() => ({
@@ -67,6 +73,29 @@ export const requestVolumeSchema = lazyObject(() => ({
 }));
 export type RequestVolume = z.infer<typeof requestVolumeSchema>;
 
+const backupGroupSchema = lazyObject(() => ({
+  vmid: z.number().describe("The guest's VMID. For a guest of this cluster, it is the current one."),
+  kind: openEnum(['qemu', 'lxc']).describe('`qemu` for a VM, `lxc` for a container.'),
+  name: lenientText.describe('`null` if it is unknown, or of a cluster that the caller may not view.'),
+  verdict: openEnum([
+    'deleted',
+    'not_needed',
+    'unknown_owner',
+    'not_checked',
+    'may_be_in_use',
+    'lost',
+    'in_use',
+  ]).describe('What is known about the guest. Only the first three can have `deletable` backups.'),
+  verdict_text: z.string().describe('The verdict in a few words.'),
+  message: lenientText.describe('Why backups are not offered, unless they are in use.'),
+  count: z.number().describe('The number of its backups.'),
+  size_bytes: lenientNumber.describe('Their nominal size.'),
+  newest_at: lenientNumber.describe('The time of the newest, in epoch seconds.'),
+  deletable: lenientRows(z.string()).describe('The IDs of those in `volumes` or `optional_volumes`.'),
+}));
+/** The backups of one guest on a storage. */
+export type BackupGroup = z.infer<typeof backupGroupSchema>;
+
 export const reclaimableSpaceSchema = lazyObject(() => ({
   storage: z.string().describe('The name of the storage.'),
   node: z.string().describe('The node that listed it.'),
@@ -79,6 +108,18 @@ export const reclaimableSpaceSchema = lazyObject(() => ({
       created_at: z.number().describe('When it was taken, in epoch seconds.'),
     }),
   ).describe('The old snapshots with data on the storage. Proxmox does not report their size.'),
+  backup_groups: z
+    .array(backupGroupSchema)
+    .optional()
+    .catch(undefined)
+    .describe('The backups by guest, sorted by verdict and then by size. Omitted with `thin` or `backup`.'),
+  optional_volumes: z
+    .array(deletableVolumeSchema)
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The backups of those groups that a request accepts only with `old_backups` or `unknown_owner`.',
+    ),
   has_guest_backups: z
     .boolean()
     .optional()
@@ -107,6 +148,21 @@ export const reclaimableSpaceSchema = lazyObject(() => ({
   notes: lenientRows(z.string()).describe('What could not be listed, and why freed space is unknown.'),
 }));
 export type ReclaimableSpace = z.infer<typeof reclaimableSpaceSchema>;
+
+/** Returns the backups of a group that a request can delete. */
+export function deletableBackupsOf(list: ReclaimableSpace, { deletable }: BackupGroup): DeletableVolume[] {
+  const ids = new Set(deletable);
+  return [...list.volumes, ...(list.optional_volumes ?? [])].filter(({ volume }) => ids.has(volume));
+}
+
+/** Returns the options without which a request refuses these volumes. */
+export function requestOptionsFor(volumes: readonly Pick<DeletableVolume, 'category'>[]) {
+  const has = (wanted: string): boolean => volumes.some(({ category }) => category === wanted);
+  return {
+    ...(has('old_backup') && { old_backups: true }),
+    ...(has('unknown_backup') && { unknown_owner: true }),
+  };
+}
 
 /** Whether a volume is a backup on a backup server, whose space only a garbage collection frees. */
 export function isOnBackupServer({ volume }: { readonly volume: string }): boolean {

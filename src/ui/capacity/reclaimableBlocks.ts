@@ -2,12 +2,22 @@ import { formatAge } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestTitle } from '../../contract/guestName.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
-import type { Block } from '../../contract/page.ts';
+import type { Block, ListColumn } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { freeSpaceButton } from '../../domain/text/operationButtons.ts';
 import { buttons, section, text } from '../pages/blocks.ts';
+import { commonMessages } from '../text/commonMessages.ts';
 import { volumeMessages as messages } from '../text/volumeMessages.ts';
-import { emptyListText, freedText, sizeText, volumeCells, volumeColumns } from '../text/volumeText.ts';
+import {
+  emptyListText,
+  freedText,
+  groupCells,
+  groupNotes,
+  sizeText,
+  volumeCells,
+  volumeColumns,
+  withoutGrouped,
+} from '../text/volumeText.ts';
 
 const maxRows = 50;
 
@@ -18,9 +28,14 @@ export function reclaimableBlocks(
   list: ReclaimableSpace,
   nowMs: number,
 ): (Block | null)[] {
-  const { volumes, snapshots, kept, notes, has_guest_backups: canThin } = list;
+  const { volumes, snapshots, notes, has_guest_backups: canThin, backup_groups: groups = [] } = list;
+  const kept = withoutGrouped(list, list.kept);
+  const hasDeletableBackups = groups.some(({ deletable }) => deletable.length > 0);
   const rows = [
-    ...volumes.map((volume) => [...volumeCells(volume, nowMs), sizeText(volume.freed_bytes)]),
+    ...withoutGrouped(list, volumes).map((volume) => [
+      ...volumeCells(volume, nowMs),
+      sizeText(volume.freed_bytes),
+    ]),
     ...snapshots.map(({ vmid, name, created_at: createdAt }) => {
       const guest = guestTitle(
         model.guest(model.guestId(model.clusterIdOf(storageId) ?? '', vmid)) ?? { vmid },
@@ -38,26 +53,51 @@ export function reclaimableBlocks(
   const keptTitle = messages.keptTitle({ count: kept.length });
   const keptRows = kept.map((volume) => [...volumeCells(volume, nowMs), plainText(volume.message, 300)]);
   return [
-    ...(rows.length === 0
-      ? [text(canThin ? messages.onlyBackups() : emptyListText(list))]
-      : table(messages.title(), messages.freedColumn(), rows)),
+    rows.length > 0 || hasDeletableBackups
+      ? null
+      : text(canThin ? messages.onlyBackups() : emptyListText(list)),
+    ...table(messages.title(), columnsWith(messages.freedColumn()), rows),
+    ...table(
+      messages.backupsTitle(),
+      groupColumns(),
+      groups.map((group) => groupCells(group, nowMs)),
+    ),
+    ...groupNotes(groups).map((note) => text([{ muted: note }])),
     summary === '' ? null : text([{ muted: summary }]),
-    rows.length === 0 && !canThin ? null : buttons(freeSpaceButton(storageId)),
+    rows.length === 0 && !hasDeletableBackups && !canThin ? null : buttons(freeSpaceButton(storageId)),
     kept.length === 0
       ? null
       : {
-          ...section('kept', keptTitle, ...table(keptTitle, messages.reasonColumn(), keptRows)),
+          ...section('kept', keptTitle, ...table(keptTitle, columnsWith(messages.reasonColumn()), keptRows)),
           isCollapsed: true,
         },
   ];
 }
 
-function table(caption: string, lastColumn: string, rows: readonly (readonly string[])[]): (Block | null)[] {
+function columnsWith(lastColumn: string): ListColumn[] {
+  return [...volumeColumns(), { title: lastColumn, isTitleRequired: true }];
+}
+
+function groupColumns(): ListColumn[] {
+  const figures = [messages.countColumn(), messages.sizeColumn(), messages.newestColumn()];
+  return [
+    { title: commonMessages.guest() },
+    ...figures.map((title) => ({ title, isTitleRequired: true })),
+    { title: messages.verdictColumn() },
+  ];
+}
+
+function table(
+  caption: string,
+  columns: ListColumn[],
+  rows: readonly (readonly string[])[],
+): (Block | null)[] {
+  if (rows.length === 0) return [];
   return [
     {
       kind: 'list',
       caption,
-      columns: [...volumeColumns(), { title: lastColumn, isTitleRequired: true }],
+      columns,
       rows: rows.slice(0, maxRows).map((cells) => ({ cells })),
     },
     rows.length > maxRows ? text([{ muted: messages.more({ count: rows.length - maxRows }) }]) : null,

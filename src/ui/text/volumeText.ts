@@ -1,6 +1,9 @@
 import { formatAge, formatBytes, formatNameList } from '../../base/format.ts';
+import { groupBy } from '../../base/groupBy.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import { guestTitle } from '../../contract/guestName.ts';
 import type {
+  BackupGroup,
   DeletableVolume,
   KeptVolume,
   ReclaimableSpace,
@@ -12,7 +15,10 @@ import { volumeMessages as messages } from './volumeMessages.ts';
 
 /** Describes volumes for the storage page, approval requests and `proxbox`. */
 
-type Volume = Pick<DeletableVolume, 'volume' | 'category' | 'size_bytes' | 'created_at' | 'freed_bytes'>;
+type Volume = Pick<
+  DeletableVolume,
+  'volume' | 'category' | 'size_bytes' | 'created_at' | 'freed_bytes' | 'doubt'
+>;
 
 /** Explains a list that offers nothing to delete. */
 export function emptyListText(list: ReclaimableSpace): string {
@@ -45,6 +51,38 @@ function typeText(row: Volume | KeptVolume): string {
   return 'code' in row && row.category === 'replica' ? messages.keptReplica() : messages[row.category]();
 }
 
+/** Returns the rows of a list that no row of a guest stands for. An older server has no such rows. */
+export function withoutGrouped<Row extends Volume | KeptVolume>(
+  list: ReclaimableSpace,
+  rows: readonly Row[],
+): Row[] {
+  const isGrouped = ({ category }: Row): boolean => list.backup_groups !== undefined && category === 'backup';
+  return rows.filter((row) => !isGrouped(row));
+}
+
+/** Returns a guest, the number and the size of its backups, the age of the newest, and the verdict. */
+export function groupCells(group: BackupGroup, nowMs: number): string[] {
+  return [
+    guestTitle(group),
+    String(group.count),
+    sizeText(group.size_bytes),
+    group.newest_at === null ? commonMessages.unknown() : formatAge(nowMs - group.newest_at * 1000),
+    plainText(group.verdict_text, 60),
+  ];
+}
+
+/** Returns each reason for keeping backups once, with its guests. */
+export function groupNotes(groups: readonly BackupGroup[]): string[] {
+  return [...groupBy(groups, ({ message }) => message)].flatMap(([message, own]) =>
+    message === null
+      ? []
+      : messages.groupNote({
+          guests: formatNameList(own.map(guestTitle), 3),
+          message: plainText(message, 300),
+        }),
+  );
+}
+
 /** Formats a size that may be unknown. */
 export function sizeText(bytes: number | null): string {
   return bytes === null ? commonMessages.unknown() : formatBytes(bytes);
@@ -65,11 +103,16 @@ export function volumeLossWarning(volumes: readonly Volume[]): string {
     volumes.map(({ volume }) => plainText(volume, 120)),
     3,
   );
+  const doubts = [...new Set(volumes.flatMap(({ doubt }) => doubt ?? []))];
   return joinSentences(
-    (volumes.every(({ category }) => category === 'old_backup') ? messages.oldBackupsLoss : messages.loss)({
-      count: volumes.length,
-      volumes: names,
-    }),
+    ...doubts.map((doubt) => plainText(doubt, 400)),
+    doubts.length === 0 ? null : messages.doubtLoss(),
+    (volumes.every(({ category }) => category.endsWith('_backup')) ? messages.oldBackupsLoss : messages.loss)(
+      {
+        count: volumes.length,
+        volumes: names,
+      },
+    ),
     volumes.some(({ category }) => category.endsWith('_disk')) ? messages.disksLoss() : null,
     volumes.some(({ category }) => category === 'backup') ? messages.backupsLoss() : null,
     freedText(volumes),

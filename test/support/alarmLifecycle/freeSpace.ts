@@ -1,5 +1,5 @@
 import type { ApprovalRequest } from '../../../src/contract/intent/approvalRequest.ts';
-import type { ReclaimableSpace } from '../../../src/contract/intent/reclaimableSpace.ts';
+import { type ReclaimableSpace, requestOptionsFor } from '../../../src/contract/intent/reclaimableSpace.ts';
 import { targetOf } from '../../../src/ui/flows/approvals/requestExecution.ts';
 import { clusterKey } from '../alarmSimulation/simulatedCluster.ts';
 import type { Site } from './site.ts';
@@ -30,7 +30,7 @@ export async function approveDeletion(
     storage,
     node,
     volumes: volumes.map(({ volume }) => volume),
-    ...(volumes.some(({ category }) => category === 'old_backup') && { old_backups: true }),
+    ...requestOptionsFor(volumes),
   };
   const { id } = await site.request<ApprovalRequest>('POST', `${requestsPath}/volumes`, body);
   return site.request('POST', `${requestsPath}/${id}/approve`, { action: 'delete_volumes', storage });

@@ -6,10 +6,12 @@ import type {
   RequestVolume,
 } from '../../../contract/intent/reclaimableSpace.ts';
 import type { PveVolume } from '../../../pve/storageRecords.ts';
+import { readStanding, toArchive } from '../guards/volumes/backupStanding.ts';
 import type { Ruling } from '../guards/volumes/diskRules.ts';
 import { countKept, findVolumeNeed } from '../guards/volumes/neededVolumes.ts';
 import { judgeOldBackup } from '../guards/volumes/oldBackupRules.ts';
 import type { StorageScan } from '../guards/volumes/storageScan.ts';
+import { judgeUnknownBackup } from '../guards/volumes/unknownBackupRules.ts';
 import { guardVolumeDeletion } from '../guards/volumes/volumeRules.ts';
 import { isDisk } from '../guards/volumes/volumeUsers.ts';
 
@@ -21,17 +23,31 @@ export type Offer = DeletableVolume & Pick<Ruling, 'entry'> & Pick<RequestVolume
  * is plainly in use, or of a type that is never offered. Rejects with `HttpFailure`.
  *
  * @param includesOldBackups whether the caller has asked for the backups of existing guests.
+ * @param acceptsDoubt whether the caller has asked for the backups of unknown owners.
  */
 export async function judgeVolume(
   scan: StorageScan,
   row: PveVolume,
   includesOldBackups = false,
+  acceptsDoubt = false,
 ): Promise<Offer | KeptVolume | null> {
   const unused = await guardVolumeDeletion(scan, row);
   const mayBeOld = includesOldBackups && unused?.obstacle !== null;
   const ruling = (mayBeOld ? await judgeOldBackup(scan, row) : null) ?? unused;
-  if (ruling === null) return null;
-  const { category, origin, entry } = ruling;
+  const backup = acceptsDoubt && ruling?.obstacle !== null ? toArchive(row) : null;
+  const unknown = backup && (await judgeUnknownBackup(scan, row, await readStanding(scan, row, backup)));
+  const hasBetterReason = ruling?.category === 'old_backup' && unknown?.obstacle !== null;
+  const decisive = hasBetterReason ? ruling : (unknown ?? ruling);
+  return decisive && toVerdict(scan, row, decisive);
+}
+
+/** Converts a ruling to the row of a list. Rejects with `HttpFailure`. */
+export async function toVerdict(
+  scan: StorageScan,
+  row: PveVolume,
+  ruling: Ruling,
+): Promise<Offer | KeptVolume> {
+  const { category, origin, entry, doubt } = ruling;
   const obstacle = ruling.obstacle ?? (await findVolumeNeed(scan, row, ruling));
   const fields = { volume: row.volid, category, vmid: row.vmid, size_bytes: row.size, created_at: row.ctime };
   if (obstacle !== null) {
@@ -49,15 +65,16 @@ export async function judgeVolume(
       .digest('hex'),
     missing_privilege: await findMissingPrivilege(scan, row, category),
     node: entry?.node ?? scan.node,
-    // A command would bypass the approval that the backup of an existing guest needs.
+    // A command would bypass the approval that the backup of an existing or unknown guest needs.
     command:
-      category === 'old_backup'
+      category === 'old_backup' || category === 'unknown_backup'
         ? null
         : entry === undefined
           ? shellLine`pvesm free ${row.volid}`
           : shellLine`${entry.kind === 'qemu' ? 'qm' : 'pct'} set ${entry.vmid} --delete ${entry.key}`,
     ...(entry && { entry }),
     ...(scan.requested && { kept_count: await countKept(scan, row, ruling) }),
+    ...(doubt && { doubt }),
   };
 }
 
@@ -75,12 +92,11 @@ export async function findMissingPrivilege(
   { vmid }: Pick<PveVolume, 'vmid'>,
   category: Ruling['category'],
 ): Promise<string | null> {
-  const onGuest =
-    category === 'backup' || category === 'old_backup'
-      ? 'VM.Backup'
-      : category === 'detached_disk'
-        ? 'VM.Config.Disk'
-        : null;
+  const onGuest = category.endsWith('backup')
+    ? 'VM.Backup'
+    : category === 'detached_disk'
+      ? 'VM.Config.Disk'
+      : null;
   if (onGuest !== null && !(await probe.holdsPrivilege(`/vms/${vmid}`, onGuest))) return onGuest;
   const onStorage = onGuest === null ? 'Datastore.Allocate' : 'Datastore.AllocateSpace';
   return (await probe.holdsPrivilege(`/storage/${storage.storage}`, onStorage)) ? null : onStorage;

@@ -8,14 +8,20 @@ import type { IntentCluster } from '../clusterAccess.ts';
 import { spaceScanMessages as messages } from '../guards/volumes/spaceScanMessages.ts';
 import { type StorageAddress, type StorageScan, scanStorage } from '../guards/volumes/storageScan.ts';
 import { listsAllDisks, mayBeBackingFile } from '../guards/volumes/volumeUsers.ts';
+import { groupBackups } from './groupBackups.ts';
 import { judgeVolume } from './judgeVolume.ts';
 import { countByOwner, planThinning } from './planThinning.ts';
 
-/** Lists what can be deleted from a storage. Rejects with `ChangeRejectedError`. */
+/**
+ * Lists what can be deleted from a storage. Rejects with `ChangeRejectedError`.
+ *
+ * @param mayViewAll whether the caller may view every monitored cluster.
+ */
 export function listReclaimable(
   cluster: IntentCluster,
   address: StorageAddress & { readonly thin?: string | undefined; readonly backup?: string | undefined },
   nowMs: number,
+  mayViewAll: boolean,
 ): Promise<ReclaimableSpace> {
   return scanStorage(cluster, address, nowMs, async (scan) => {
     const { storage, type, content } = scan.storage;
@@ -40,6 +46,8 @@ export function listReclaimable(
         list.volumes.push(volume);
       }
     }
+    if (thin === undefined && backup === undefined)
+      Object.assign(list, await groupBackups(scan, list, mayViewAll));
     if (hasOlderBackups(scan)) list.has_guest_backups = true;
     if (plan != null) list.thinned = countByOwner(scan, plan, list);
     const privileges = new Set(

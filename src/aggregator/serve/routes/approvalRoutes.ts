@@ -101,7 +101,9 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
     intentRoutes.reclaimableSpace,
     translateErrors(async ({ params, query }, request) => {
       const cluster = clusterOf(params, request);
-      const list = await listReclaimable(cluster, { ...params, ...query }, intent.clock.now());
+      const { canView } = actorOf(request, cluster.key);
+      const mayViewAll = intent.clusters.every(({ key }) => canView?.(key));
+      const list = await listReclaimable(cluster, { ...params, ...query }, intent.clock.now(), mayViewAll);
       if (query.backup === undefined)
         options.attempts?.recordSpace(cluster.key, list, query.thin !== undefined);
       return list;

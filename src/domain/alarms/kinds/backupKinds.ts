@@ -83,7 +83,7 @@ export const backupKinds = {
     description:
       'A job backs up a guest whose VMID has backups of another guest that was not deleted. A retention will remove them in time.',
     severities: ['warning'],
-    remedy: remedy.operation('Protect the backups, or delete them in Proxmox if they are not needed.'),
+    remedy: remedy.operation('Protect the backups, or delete them with Free Space if they are not needed.'),
     area: 'backups',
     order: 305,
     outageRole: 'independent',

@@ -10,5 +10,5 @@ export const exposedBackupMessages = defineMessages('exposedBackups', {
     'The job {job} now backs up another guest with that VMID, so a prune job of the backup server would remove the old backups.',
   repeatAsRoot: 'A command for root covers one VMID, so request the next one until this alarm ends.',
   nextStep:
-    'Protect the backups before the job runs, or delete them in Proxmox if they are not needed. If another host uses the same VMID, take its guest out of its job, or give each host its own directory or namespace.',
+    'Protect the backups before the job runs, or delete them with Free Space if they are not needed. If another host uses the same VMID, take its guest out of its job, or give each host its own directory or namespace.',
 });

@@ -1,10 +1,14 @@
 import { formatAge } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
-import { joinSentences } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
-import { guestLabel } from '../../../contract/guestName.ts';
+import { guestLabel, guestTitle } from '../../../contract/guestName.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
-import type { DeletableVolume, ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
+import {
+  type DeletableVolume,
+  deletableBackupsOf,
+  type ReclaimableSpace,
+} from '../../../contract/intent/reclaimableSpace.ts';
 import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
 import { storageLabel } from '../../../domain/text/labels.ts';
 import { rightsMessages } from '../../access/rightsMessages.ts';
@@ -14,7 +18,7 @@ import { UserFacingError } from '../../host/userFacingError.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
-import { emptyListText, sizeText, volumeLossWarning } from '../../text/volumeText.ts';
+import { emptyListText, sizeText, volumeLossWarning, withoutGrouped } from '../../text/volumeText.ts';
 import { obtainAccess } from '../access/obtainAccess.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from '../operations/clusterAccess.ts';
@@ -24,7 +28,7 @@ import { thinBackups } from './deleteBackups.ts';
 import { requestVolumeDeletion } from './requestVolumeDeletion.ts';
 
 interface Choice extends PickItem {
-  readonly volume?: DeletableVolume;
+  readonly volumes?: readonly DeletableVolume[];
   readonly snapshot?: { readonly id: string; readonly options: { readonly name: string } };
 }
 
@@ -64,8 +68,11 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
   const chosen =
     (await host.pickMany(choices, { title, placeHolder: messages.pickPrompt(), matchOnDescription: true })) ??
     [];
-  const volumes = chosen.flatMap(({ volume }) => volume ?? []);
-  const permitted = await findDeletable(context, entry, volumes, async () => (await readList()).volumes);
+  const volumes = chosen.flatMap((choice) => choice.volumes ?? []);
+  const permitted = await findDeletable(context, entry, volumes, async () => {
+    const { volumes: offered, optional_volumes: optional = [] } = await readList();
+    return [...offered, ...optional];
+  });
   if (permitted === undefined) return;
   if (
     permitted.length > 0 &&
@@ -100,35 +107,34 @@ async function findDeletable(
 ): Promise<DeletableVolume[] | undefined> {
   const privileges = [...new Set(chosen.flatMap((volume) => volume.missing_privilege ?? []))].join(', ');
   if (privileges === '') return [...chosen];
-  const answer = await context.host.ask(
-    rightsMessages.lacksPrivileges({ privileges }),
-    rightsMessages.grantOrRoot(),
-    {
-      grant: rightsMessages.getAccess(),
-      root: rightsMessages.showRootCommand(),
-    },
+  const hasCommands = chosen.every(
+    ({ command, missing_privilege: name }) => name === null || command !== null,
   );
+  const answer = hasCommands
+    ? await context.host.ask(rightsMessages.lacksPrivileges({ privileges }), rightsMessages.grantOrRoot(), {
+        grant: rightsMessages.getAccess(),
+        root: rightsMessages.showRootCommand(),
+      })
+    : 'grant';
   if (
     answer === undefined ||
     (answer === 'grant' && (await obtainAccess(context, entry, 'space', messages.operation())) === false)
   )
     return undefined;
   const current = answer === 'grant' ? await readAgain() : chosen;
-  // A volume that is no longer listed must get the request's refusal, never a command.
+  // A volume that is no longer listed, or has no command, must get the request's refusal.
   return chosen.filter(
-    ({ volume }) => current.find((row) => row.volume === volume)?.missing_privilege == null,
+    ({ volume, command }) =>
+      command === null || current.find((row) => row.volume === volume)?.missing_privilege == null,
   );
 }
 
-function toChoices(
-  { model, clock }: FlowContext,
-  clusterId: string,
-  { volumes, snapshots }: ReclaimableSpace,
-): Choice[] {
+function toChoices({ model, clock }: FlowContext, clusterId: string, list: ReclaimableSpace): Choice[] {
+  const { snapshots, backup_groups: groups = [] } = list;
   const age = (seconds: number | null): string[] =>
     seconds === null ? [] : [messages.age({ age: formatAge(clock.now() - seconds * 1000) })];
   return [
-    ...volumes.map((volume) => ({
+    ...withoutGrouped(list, list.volumes).map((volume) => ({
       label: escapeIcons(volume.volume),
       description: [messages[volume.category](), sizeText(volume.size_bytes), ...age(volume.created_at)].join(
         ', ',
@@ -136,8 +142,29 @@ function toChoices(
       ...(volume.missing_privilege !== null && {
         detail: messages.needsRoot({ privilege: volume.missing_privilege }),
       }),
-      volume,
+      volumes: [volume],
     })),
+    ...groups.flatMap((group) => {
+      const volumes = deletableBackupsOf(list, group);
+      const [first] = volumes;
+      if (first === undefined) return [];
+      const { doubt, command, missing_privilege: privilege } = first;
+      const detail = joinSentences(
+        doubt === undefined ? null : plainText(doubt, 400),
+        privilege && (command === null ? messages.needsPrivilege : messages.needsRoot)({ privilege }),
+      );
+      return {
+        label: escapeIcons(messages.backupsOf({ guest: guestTitle(group) })),
+        description: [
+          plainText(group.verdict_text, 60),
+          messages.backupCount({ count: group.count }),
+          sizeText(group.size_bytes),
+          ...age(group.newest_at),
+        ].join(', '),
+        ...(detail !== '' && { detail: escapeIcons(detail) }),
+        volumes,
+      };
+    }),
     ...snapshots.map(({ vmid, name, created_at: createdAt }) => {
       const id = model.guestId(clusterId, vmid);
       return {

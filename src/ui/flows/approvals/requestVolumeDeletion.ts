@@ -2,9 +2,9 @@ import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { requestPreviewSchema } from '../../../contract/intent/approvalRequest.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
-import { maxRequestVolumes } from '../../../contract/intent/reclaimableSpace.ts';
-import { UserFacingError } from '../../host/userFacingError.ts';
+import { maxRequestVolumes, requestOptionsFor } from '../../../contract/intent/reclaimableSpace.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
+import { volumeLossWarning } from '../../text/volumeText.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { checkClusterAccess } from '../operations/clusterAccess.ts';
 import { submitDraft } from './submitRequest.ts';
@@ -13,15 +13,18 @@ import { submitDraft } from './submitRequest.ts';
 export async function requestVolumeDeletion(
   context: FlowContext,
   clusterId: string,
-  { storage, node, volumes }: ReclaimableSpace,
+  { storage, node, volumes: chosen }: ReclaimableSpace,
   title: string,
 ): Promise<boolean> {
-  if (volumes.length > maxRequestVolumes)
-    throw new UserFacingError(messages.tooMany({ max: maxRequestVolumes }));
+  const volumes = chosen.slice(0, maxRequestVolumes);
+  // One guest can have more backups than a request, so the user could not select fewer.
+  if (chosen.length > volumes.length)
+    void context.host.notify('info', messages.onlyFirst({ max: maxRequestVolumes }));
   const access = await checkClusterAccess(context, clusterId, messages.operation(), 'delete_volumes');
   if (access === null) return false;
   const { cluster } = access;
   return submitDraft(context, access, title, {
+    ...(volumes.some(({ doubt }) => doubt !== undefined) && { warning: volumeLossWarning(volumes) }),
     hasSameSubject: (other) =>
       other.action === 'delete_volumes' && other.name === storage && other.node === node,
     preview: async () =>
@@ -42,7 +45,7 @@ export async function requestVolumeDeletion(
           node,
           volumes: volumes.map(({ volume }) => volume),
           reason,
-          ...(volumes.some(({ category }) => category === 'old_backup') && { old_backups: true }),
+          ...requestOptionsFor(volumes),
         },
         timeoutMs: longTimeoutMs,
       }),

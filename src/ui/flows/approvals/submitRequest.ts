@@ -1,4 +1,4 @@
-import { plainText } from '../../../base/text.ts';
+import { joinSentences, plainText } from '../../../base/text.ts';
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
 import type { IntentClient } from '../../../client/intentClient.ts';
 import { hasPermission } from '../../../contract/access/grants.ts';
@@ -24,6 +24,8 @@ const maxReasonLength = 255;
 
 /** A request that has not been created yet. */
 interface RequestDraft {
+  /** What the requester must read before giving a reason. */
+  readonly warning?: string;
   hasSameSubject(other: ApprovalRequest): boolean;
   /** Asks for the remaining choices. Resolves to `undefined` if the user cancels. */
   complete?(): Promise<RequestDraft | undefined>;
@@ -111,7 +113,7 @@ export async function submitDraft(
 
   const text = await context.host.input({
     title,
-    prompt: messages.reasonPrompt(),
+    prompt: joinSentences(draft.warning ?? null, messages.reasonPrompt()),
     validateInput: (value) =>
       value.trim().length <= maxReasonLength ? null : hostMessages.maxLength({ max: maxReasonLength }),
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { backupOwnerMessages } from '../../../../src/aggregator/changes/backupOwners/backupOwnerMessages.ts';
+import { backupKeepReasons } from '../../../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
 import { BackupInventory } from '../../../../src/aggregator/collect/backups/backupInventory.ts';
 import { attachBackups } from '../../../../src/simulator/world/disasters.ts';
 import {
@@ -181,10 +181,11 @@ describe('freeing the backups of a deleted VMID', () => {
   it('says the same about a guest in another cluster, whether or not that is reachable', async () => {
     await open('lxc', { hasSpare: true });
     await moveToSpare({ unique: 1 });
+    await saveGuests();
     const reasons = async () => (await listReclaimable(site, 'pbs', null)).kept.map(({ message }) => message);
-    assert.deepEqual(await reasons(), [backupOwnerMessages.ownerUnknown()]);
+    assert.deepEqual(await reasons(), [backupKeepReasons.inUseElsewhere()]);
     await powerOffSpare();
-    assert.deepEqual(await reasons(), [backupOwnerMessages.ownerUnknown()]);
+    assert.deepEqual(await reasons(), [backupKeepReasons.inUseElsewhere()]);
   });
 
   it('offers them although another cluster has restored its own guest with that VMID, or is down', async () => {

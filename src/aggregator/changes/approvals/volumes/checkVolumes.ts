@@ -16,17 +16,18 @@ import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
 /** Checks the volumes of a request against the live cluster. */
 
-const files: readonly RequestVolume['category'][] = ['backup', 'old_backup', 'image', 'template'];
+const files: readonly RequestVolume['category'][] = ['backup', 'old_backup', 'unknown_backup', 'image', 'template'];
 
 /** Returns how to delete a volume, or the sentences that say why it must be kept. Rejects with `HttpFailure`. */
 export async function checkVolume(
   scan: StorageScan,
   { volume, fingerprint }: { readonly volume: string; readonly fingerprint?: string },
   includesOldBackups: boolean,
+  acceptsDoubt: boolean,
 ): Promise<Offer | string> {
   const row = scan.volumes.find(({ volid }) => volid === volume);
   if (row === undefined) return messages.notListed();
-  const verdict = await judgeVolume(scan, row, includesOldBackups);
+  const verdict = await judgeVolume(scan, row, includesOldBackups, acceptsDoubt);
   if (verdict === null) return messages.inUse();
   if ('code' in verdict) return verdict.message;
   if (fingerprint !== undefined && fingerprint !== verdict.fingerprint) return messages.replaced();
@@ -43,7 +44,7 @@ export async function checkVolume(
 export const alreadyGone = Symbol('already gone');
 
 async function checkRow(scan: StorageScan, row: RequestVolume) {
-  return (await isGone(scan, row)) ? alreadyGone : checkVolume(scan, row, row.category === 'old_backup');
+  return (await isGone(scan, row)) ? alreadyGone : checkVolume(scan, row, row.category === 'old_backup', row.category === 'unknown_backup');
 }
 
 /** A disk that is not listed may have been moved or reassigned, and a backup may be hidden from the token. */
@@ -118,12 +119,15 @@ export async function compareVolumes(
     const count = obstacles.length;
     const texts = subjectDeclarations[record.kind].messages;
     const change = isSignificant ? texts.noneLeft() : texts.someBlocked({ count });
+    // A client from before these backups existed shows this message, but not their `doubt`.
+    const hasDoubt = record.volumes.some(({ doubt }) => doubt !== undefined);
+    const unchanged = hasDoubt ? messages.unchangedWithDoubt() : texts.unchanged();
     return {
       ...unknown,
       liveState: count + goneCount === 0 ? 'same' : 'changed',
       message:
         count + goneCount === 0
-          ? texts.unchanged()
+          ? unchanged
           : joinSentences(
               goneCount === 0 ? null : messages.someGone({ count: goneCount }),
               count === 0 ? null : change,

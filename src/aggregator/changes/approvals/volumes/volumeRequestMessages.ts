@@ -14,6 +14,8 @@ export const volumeRequestMessages = defineMessages('volumeRequest', {
   runAsRoot: 'Run "{command}" as root on {node}.',
   noneLeft: 'None of the requested volumes can be deleted now.',
   unchanged: 'The volumes are unchanged, and no guest uses them.',
+  unchangedWithDoubt:
+    'The volumes are unchanged. They include backups whose guest is not known to be deleted.',
   someBlocked: '{count} of the volumes cannot be deleted now. The execution will check each again.',
   someGone: '{count} of the volumes {count:is|are} already gone.',
   wasGone: 'It was already gone when the request was executed.',

@@ -24,6 +24,8 @@ export interface Ruling {
   readonly obstacle: Message | null;
   /** Identifies the guest that it came from. */
   readonly origin?: unknown;
+  /** Why a backup may still be needed, which its request must name. */
+  readonly doubt?: string;
   readonly entry?: GuestAddress & { readonly key: string; readonly digest: string };
   /** Set for a backup that is compared with those of an existing guest. */
   readonly holder?: Pick<Removal, 'readBackups' | 'isOfDeletedGuest'>;

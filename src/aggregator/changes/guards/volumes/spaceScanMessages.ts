@@ -27,7 +27,7 @@ export const spaceScanMessages = defineMessages('spaceScan', {
 export const keepReasons = defineMessages('keepReason', {
   protected: 'It is protected. Remove the protection in Proxmox first.',
   otherOwner:
-    'It could not be confirmed as a backup of {guest}, and may belong to another guest with that VMID. Check its contents before you delete it in Proxmox.',
+    'It could not be confirmed as a backup of {guest}, and may belong to another guest with that VMID. Free Space shows whose it is.',
   newestUsable:
     '{guest} has no newer backup on this storage that is known to be usable. Back up the guest first.',
   newestTested:
@@ -66,4 +66,22 @@ export const keepReasons = defineMessages('keepReason', {
     'Its name was not chosen by Proxmox, so another program may use it. If none does, delete it in Proxmox.',
   recent:
     'It was created or changed in the last 24 hours, and may be part of unfinished work. Try again in a day.',
+});
+
+/** Why a backup is kept. The API reports each key as a code. */
+export const backupKeepReasons = defineMessages('backupKeepReason', {
+  notDeleted:
+    'The task log has no deletion of VMID {vmid}. The guest may have been lost in a reinstallation, or belong to another cluster.',
+  inUse: 'It is a backup of {guest}, which is in use.',
+  inUseElsewhere: 'It is a backup of a guest of another cluster.',
+  guestLost: 'It is a backup of the lost guest {guest}. Recover that guest, or mark it as not needed.',
+});
+
+/** What the requester and the approver accept when they delete a backup without proof that its guest was deleted. */
+export const doubtMessages = defineMessages('backupDoubt', {
+  foreignBackup:
+    'The task log does not show that this cluster made the backups of {guest}. That guest may be lost, or in use on a host that is not monitored.',
+  notDeleted:
+    'The task log does not show that {guest} was deleted for good. That guest may be lost, or in use on a host that is not monitored.',
+  notNeeded: '{guest} was lost, not deleted. It was marked as not needed.',
 });

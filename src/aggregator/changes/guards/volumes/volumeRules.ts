@@ -6,7 +6,7 @@ import { findSeries } from '../../../collect/backups/seriesIndex.ts';
 import { backupOwnerMessages } from '../../backupOwners/backupOwnerMessages.ts';
 import { firstRefusal, type Rules } from '../rules.ts';
 import { judgeDisk, type Ruling } from './diskRules.ts';
-import { keepReasons as reasons } from './spaceScanMessages.ts';
+import { backupKeepReasons, keepReasons as reasons } from './spaceScanMessages.ts';
 import type { StorageScan } from './storageScan.ts';
 import { activityRules, findUnseenUse, findUsers, isDisk } from './volumeUsers.ts';
 
@@ -34,7 +34,7 @@ export const backupRules = {
     const guest = owner && scan.facts.guests.get(owner.vmid);
     return guest
       ? backupOwnerMessages.guestNotDeleted.message({ guest: guestLabel(guest) })
-      : reasons.notDeleted.message({ vmid });
+      : backupKeepReasons.notDeleted.message({ vmid });
   },
   claimed({ scan, volume, vmid }) {
     const kind = backupKindOf(volume);
@@ -50,8 +50,12 @@ export const backupRules = {
 /** Returns `null` if a volume is plainly in use, or of a type that is never deleted. Rejects with `HttpFailure`. */
 export async function guardVolumeDeletion(scan: StorageScan, volume: PveVolume): Promise<Ruling | null> {
   const ruling = await judgeByContent(scan, volume);
-  const unusualName = /[^!-~]/.test(volume.volid) ? reasons.unusualName.message() : null;
-  return ruling && { ...ruling, obstacle: ruling.obstacle ?? unusualName };
+  return ruling && { ...ruling, obstacle: ruling.obstacle ?? checkVolumeName(volume) };
+}
+
+/** Returns an obstacle if the Proxmox API may not accept a volume's name. */
+export function checkVolumeName({ volid }: PveVolume): Message | null {
+  return /[^!-~]/.test(volid) ? reasons.unusualName.message() : null;
 }
 
 async function judgeByContent(scan: StorageScan, volume: PveVolume): Promise<Ruling | null> {

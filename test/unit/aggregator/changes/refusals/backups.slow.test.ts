@@ -1,11 +1,15 @@
+import assert from 'node:assert/strict';
 import type { backupOwnerMessages } from '../../../../../src/aggregator/changes/backupOwners/backupOwnerMessages.ts';
+import type { unknownBackupRules } from '../../../../../src/aggregator/changes/guards/volumes/unknownBackupRules.ts';
 import type { backupRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeRules.ts';
+import type { ReclaimableSpace } from '../../../../../src/contract/intent/reclaimableSpace.ts';
 import { storeBackup } from '../../../../../src/simulator/world/backups.ts';
 import { attachBackups } from '../../../../../src/simulator/world/disasters.ts';
 import { guestLives } from '../../../../support/alarmLifecycle/guestLives.ts';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
 import { editRows, rename, setGuest, wait } from '../../../../support/alarmLifecycle/steps.ts';
+import { answerOf } from '../../../../support/refusals/attempts.ts';
 import { describeRefusals } from '../../../../support/refusals/describeRefusals.ts';
 import {
   administer,
@@ -256,4 +260,72 @@ describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a ba
       },
     },
   ],
+});
+
+/** The answer has the verdict of the backup's row as its code. */
+const unknownOwner = {
+  ...deleted,
+  stage: [deleted.stage, omitTasks('vzdump')],
+  attempt: (site: Site) =>
+    answerOf<ReclaimableSpace>(
+      site.send('GET', '/intent/clusters/sim/storages/pbs/reclaimable'),
+      ({ backup_groups: [row] = [] }) =>
+        row?.deletable.length ? { code: null } : { code: row?.verdict ?? 'unlisted', message: row?.message },
+    ),
+};
+
+describeRefusals<typeof unknownBackupRules>('deleting a backup of an unknown owner', {
+  neededOrUnread: [
+    { ...unknownOwner, code: 'in_use', hazards: { 'its guest was restored': restoreAs(301) } },
+    {
+      ...unknownOwner,
+      code: 'not_checked',
+      hazards: {
+        'its configuration cannot be read': failRead('savedConfig'),
+        'the log of a backup cannot be read': [
+          (site) => site.responseEdits.delete('nodeTasks'),
+          failRead('taskLog'),
+        ],
+      },
+    },
+    {
+      ...unknownOwner,
+      prepare: twoClusters.prepare,
+      code: 'not_checked',
+      hazards: { 'another cluster does not respond': [failSpare('/'), wait(90_000)] },
+    },
+  ],
+  protected: {
+    ...unknownOwner,
+    code: 'unknown_owner',
+    hazards: { 'it is protected': editRows('storageContent', () => ({ protected: 1 })) },
+  },
+  activity: {
+    ...unknownOwner,
+    code: 'unknown_owner',
+    hazards: { 'a clone is running': logTask('qmclone', 400, { status: 'running' }) },
+  },
+  ownerHidden: {
+    ...unknownOwner,
+    code: 'unknown_owner',
+    hazards: {
+      'a hidden guest has its VMID': [
+        hideGuest(300),
+        create(310, 'base'),
+        administer((admin) => admin.clone(310, 300)),
+      ],
+    },
+  },
+  unusualName: {
+    ...unknownOwner,
+    code: 'unknown_owner',
+    hazards: {
+      'its name has a space': (site) => {
+        const { volumes } = site.actualState;
+        const volume = volumes.find(site.node(0).name, backupOf(site)) ?? assert.fail();
+        volumes.free(volume);
+        volumes.put({ ...volume, volid: `${volume.volid} copy` });
+      },
+    },
+  },
 });
