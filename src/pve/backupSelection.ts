@@ -61,6 +61,20 @@ export function isSelected(
   return pool === null ? vmids.includes(guest.vmid) : guest.pool === pool;
 }
 
+/**
+ * Returns the one field that takes guests out of a job with a list or for all guests; `null` for the job of a pool, and
+ * if its list would be empty. Proxmox supports neither.
+ */
+export function selectionWithout(
+  job: Parameters<typeof selectionOfJob>[0],
+  removed: readonly number[],
+): { readonly vmid: string } | { readonly exclude: string } | null {
+  const { all, exclude, vmids } = selectionOfJob(job);
+  if (all) return { exclude: [...new Set([...exclude, ...removed])].join() };
+  const others = vmids.filter((vmid) => !removed.includes(vmid));
+  return others.length === 0 ? null : { vmid: others.join() };
+}
+
 function parseVmids(text: string | null): number[] {
   return [...new Set(text?.match(/\d+/g))].map(Number).sort((a, b) => a - b);
 }

@@ -160,6 +160,10 @@ class WriteExerciser {
     ]);
     world.backupJobs = world.backupJobs.map((job) => ({ ...job, isDisabled: true }));
     await this.#operate('lab', [{ operation: 'enable_backup_job', vmid: first, options }]);
+    world.backupJobs = world.backupJobs.map((job) => ({ ...job, vmids: [first, second], isDisabled: true }));
+    await this.#operate('lab', [
+      { operation: 'enable_backup_job', vmid: first, options: { ...options, without: String(second) } },
+    ]);
     const body = { change: { ...options, retention: 'keep-last=2' } };
     const request = await approvedRequest(
       this.#service,

@@ -34,7 +34,8 @@ export type Effect =
   | {
       /** A job starts to back up the guest, and so to prune its backups. */
       readonly kind: 'scheduleBackups';
-      readonly by: { readonly job: string } | { readonly pool: string };
+      /** `without`: the guests that leave a job as it is enabled. */
+      readonly by: { readonly job: string; readonly without?: readonly number[] } | { readonly pool: string };
     }
   | { readonly kind: 'changeRetention'; readonly job: string; readonly retention: string }
   | { readonly kind: 'createBackupJob'; readonly job: NewBackupJob }

@@ -116,6 +116,11 @@ export const stepCheckSchema = lazyObject(() => ({
   risks: z.array(outageRiskSchema).optional(),
   /** Side effects that the user should know before confirming the step, as sentences. */
   notes: z.array(z.string()).optional().catch(undefined),
+  retry_options: z
+    .record(z.string(), z.string())
+    .optional()
+    .catch(undefined)
+    .describe('For a refused step: further options with which its guards have passed, such as `without`.'),
   stop_risk: openEnum(['loses_data', 'stays_down'])
     .optional()
     .describe(

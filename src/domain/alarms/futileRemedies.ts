@@ -1,9 +1,10 @@
 import { joinSentences } from '../../base/text.ts';
 import { operations } from '../../contract/operate/operations.ts';
 import { blockerMessage } from '../../contract/operate/preconditions.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton, PresetOptions } from '../../contract/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { RelatedRecordLookup } from '../model/relatedRecordLookup.ts';
+import { operationLabelMessages } from '../text/operationLabelMessages.ts';
 import type { Alarm } from './alarm.ts';
 import { evidenceMessages as messages } from './evidence/evidenceMessages.ts';
 import { vmidOf } from './guestNames.ts';
@@ -19,6 +20,8 @@ export type FutileAttempt = { readonly reason: string } & (
       readonly vmid: number;
       /** The job or the storage that it has named. */
       readonly place: string | undefined;
+      /** Further options with which it has passed its guards. */
+      readonly retryOptions?: PresetOptions | undefined;
     }
   | { readonly kind: 'freeSpace'; readonly storage: string; readonly node: string | null }
   | {
@@ -56,14 +59,19 @@ export function withoutFutileRemedies(
 ): Alarm {
   let note: string | null = null;
   const actions = alarm.actions.map((button): ActionButton => {
+    const repeated = attempts.filter((attempt) => repeats(entry, alarm, button, attempt));
+    const offline = findOfflineGuests(records, entry.id, button);
+    const [attempt] = repeated;
+    if (offline.length === 0 && attempt?.kind === 'operate' && attempt.retryOptions !== undefined) {
+      note ??= attempt.reason;
+      return withOptions(button, attempt.retryOptions);
+    }
     const obstacles = [
-      ...findOfflineGuests(records, entry.id, button),
-      ...attempts
-        .filter((attempt) => repeats(entry, alarm, button, attempt))
-        .map((attempt) => ({
-          vmid: 'vmid' in attempt ? attempt.vmid : null,
-          text: messages.wasFutile({ remedy: button.label.replace(/…$/, ''), reason: attempt.reason }),
-        })),
+      ...offline,
+      ...repeated.map((attempt) => ({
+        vmid: 'vmid' in attempt ? attempt.vmid : null,
+        text: messages.wasFutile({ remedy: button.label.replace(/…$/, ''), reason: attempt.reason }),
+      })),
     ];
     const [first] = obstacles;
     if (first === undefined) return button;
@@ -77,6 +85,18 @@ export function withoutFutileRemedies(
     return { ...button, isPremature: true, isFutile: true };
   });
   return note === null ? alarm : { ...alarm, actions, nextStep: joinSentences(note, alarm.nextStep) };
+}
+
+function withOptions(button: ActionButton, options: PresetOptions): ActionButton {
+  const { action } = button;
+  if (action.kind !== 'operate' && action.kind !== 'rootCommand') return button;
+  const { without } = options;
+  return {
+    ...button,
+    ...(action.kind === 'operate' &&
+      without && { label: operationLabelMessages.enableJobWithout({ without }) }),
+    action: { ...action, options: { ...action.options, ...options } },
+  };
 }
 
 /** Returns the guests for which a button's operation needs a node that is offline. */

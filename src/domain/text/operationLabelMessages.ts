@@ -6,6 +6,7 @@ export const operationLabelMessages = defineMessages('operationLabel', {
   setRetentionOf: 'Set Retention of {job}…',
   freeSpace: 'Free Space…',
   freeSpaceOn: 'Free Space on {storage}…',
+  enableJobWithout: 'Enable Backup Job Without {without}…',
   fixAsRoot: 'Fix as root…',
   diagnose: 'Diagnose…',
   drainNode: 'Drain Node…',

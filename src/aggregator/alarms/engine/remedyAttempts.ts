@@ -7,6 +7,7 @@ import { approvalRequired } from '../../../contract/intent/replicaActions.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { RecoveryChoices, RecoveryPlan } from '../../../contract/operate/recovery.ts';
+import { presetOptionsSchema } from '../../../contract/pageElements.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import { type FutileAttempt, placeOf, type StepResult } from '../../../domain/alarms/futileRemedies.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
@@ -66,19 +67,27 @@ export class RemedyAttempts {
     );
   }
 
-  recordStep(cluster: string, { operation, vmid, options, isSuccess, reason, message }: StepResult): void {
+  /** @param check the step's check. A run does not report the options that would help, so it keeps those of its check. */
+  recordStep(cluster: string, result: StepResult, check?: StepCheck): void {
+    const { operation, vmid, options, isSuccess, reason, message } = result;
     if (vmid == null) return;
     if (operation === 'start' && taskFailures.includes(reason ?? ''))
       this.#startFailed.fire({ cluster, vmid });
     if (!Object.hasOwn(lastingReasons, operation)) return;
     const place = placeOf(options);
     const key = `${vmid} ${operation} ${place}`;
+    const previous = this.#attempts.get(cluster)?.get(key);
+    const known = check === undefined && previous?.kind === 'operate' ? previous.retryOptions : undefined;
+    const offered = check?.retry_options ?? known;
+    // A button cannot carry a longer list.
+    const retryOptions = presetOptionsSchema.safeParse(offered).data;
     if (lastingReasons[operation]?.includes(reason ?? ''))
       this.#set(cluster, key, {
         kind: 'operate',
         operation,
         vmid,
         place,
+        ...(retryOptions && { retryOptions }),
         reason: plainText(message ?? '', 600),
       });
     // Protecting the backups is what the refusal of a job advises.
@@ -92,7 +101,11 @@ export class RemedyAttempts {
     steps.forEach(({ operation, vmid, options }, index) => {
       const { verdict, reason = null, message = null } = checks[index] ?? {};
       if (verdict === 'refused')
-        this.recordStep(cluster, { operation, vmid, options, isSuccess: false, reason, message });
+        this.recordStep(
+          cluster,
+          { operation, vmid, options, isSuccess: false, reason, message },
+          checks[index],
+        );
     });
   }
 
@@ -127,10 +140,10 @@ export class RemedyAttempts {
   }
 
   recordSpace(cluster: string, list: ReclaimableSpace, isThinned: boolean): void {
-    const { storage, node, volumes, snapshots } = list;
+    const { storage, node, volumes, snapshots, optional_volumes: optional = [] } = list;
     const mayHaveMore = list.may_hide_volumes === true || (list.has_guest_backups === true && !isThinned);
     const key = `space ${storage} ${node}`;
-    if (volumes.length + snapshots.length > 0) this.#set(cluster, key, null);
+    if (volumes.length + optional.length + snapshots.length > 0) this.#set(cluster, key, null);
     else if (!mayHaveMore)
       this.#set(cluster, key, { kind: 'freeSpace', storage, node, reason: messages.nothingToDelete() });
   }

@@ -6,6 +6,10 @@ import { joinSentences } from '../../../base/text.ts';
 export interface Refusal {
   readonly code: string;
   readonly message: string;
+  /** The guests of a job whose VMIDs other guests use on its storage. */
+  readonly sharedVmids?: readonly number[];
+  /** Further options with which the operation passes its guards. */
+  readonly retryOptions?: Readonly<Record<string, string>>;
 }
 
 /** Returns a refusal. `wayForward` says what would make the change safe. */

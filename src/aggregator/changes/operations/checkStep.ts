@@ -72,6 +72,7 @@ export interface StepRejection {
   readonly message: string;
   /** The subject, if it was read before the step was rejected. */
   readonly rejectedSubject?: Subject;
+  readonly retryOptions?: StepBlocker['retryOptions'];
 }
 
 /** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
@@ -155,7 +156,11 @@ export async function checkStep(
       hasRootCommand(operation) &&
       'summary' in operations[step.name].cli;
     const nextStep = offersRoot ? await adviseRootCommand(step, checkOptions) : undefined;
-    return { ...rejectStep(blocker.code, blocker.message, nextStep), rejectedSubject: subject };
+    return {
+      ...rejectStep(blocker.code, blocker.message, nextStep),
+      rejectedSubject: subject,
+      retryOptions: blocker.retryOptions,
+    };
   } catch (error) {
     if (error instanceof NodeOfflineError)
       return rejectStep(
@@ -214,6 +219,7 @@ export async function toStepCheck(
       verdict: checked.status === 'failed' ? 'refused' : 'skipped',
       reason: checked.reason,
       message: redactText(describeRefusal(checked)),
+      ...(checked.retryOptions && { retry_options: checked.retryOptions }),
     };
   const { subject, unchecked } = checked;
   const effects = effectsOf(name, options);

@@ -21,6 +21,8 @@ import type { Subject, SubjectKind } from './subject.ts';
 export interface StepBlocker {
   readonly code: string;
   readonly message: string;
+  /** Further options with which the operation passes its guards. */
+  readonly retryOptions?: Readonly<Record<string, string>>;
 }
 
 /** The inputs, other than the subject, for listing the choices of an option. */

@@ -12,6 +12,7 @@ export const backupJobMessages = defineMessages('backupJobOperation', {
     'Backups to keep of each guest, such as keep-daily=7,keep-weekly=4. By default, all are kept.',
   allOption: 'Select all guests, including future ones.',
   excludeOption: 'VMIDs to leave out of a job for all guests, such as 101,102.',
+  withoutOption: 'VMIDs to take out of the job as it is enabled, such as 101,102.',
   poolOption: 'Select the guests of this pool, including future ones.',
   invalidVmids: 'Enter VMIDs with commas between them, such as 101,102.',
   allOrPool: 'A job selects either all guests or a pool. Omit one of the two options.',
@@ -41,4 +42,5 @@ export const backupJobMessages = defineMessages('backupJobOperation', {
   added: 'The backup job {job} includes the guest.',
   created: 'A job backs up the guest to {storage} on the schedule {schedule}.',
   enabled: 'The backup job {job} is enabled.',
+  enabledWithout: 'The backup job {job} is enabled, and does not back up VMID {without}.',
 });

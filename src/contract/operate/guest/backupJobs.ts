@@ -4,7 +4,7 @@ import { validateRetention } from '../retention.ts';
 import { backupJobMessages as messages } from './backupJobMessages.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 
-/** The operations that put a guest into a backup job. None removes a guest from a job, or changes a retention. */
+/** The operations that put a guest into a backup job. None ends a guest's backups, or changes a retention. */
 
 const common = {
   icon: 'calendar',
@@ -26,6 +26,14 @@ const job = {
   // The ID of a job in the old file `vzdump.cron` has a colon.
   validate: (id: string) => (/^\w[\w:.-]{0,63}$/.test(id) ? null : messages.invalidJob()),
 } as const;
+
+const validateVmids = (text: string): string | null =>
+  /^[1-9]\d{2,8}(?:,[1-9]\d{2,8}){0,999}$/.test(text) ? null : messages.invalidVmids();
+
+/** Parses an option that lists VMIDs. */
+export function parseVmidList(text: unknown): number[] {
+  return typeof text === 'string' ? text.split(',').map(Number) : [];
+}
 
 const jobPath = '/cluster/backup/{job}';
 
@@ -82,8 +90,7 @@ export const createBackupJob = declareGuestOperation({
       type: 'text',
       description: messages.excludeOption(),
       isOptional: true,
-      validate: (text: string) =>
-        /^[1-9]\d{2,8}(?:,[1-9]\d{2,8}){0,999}$/.test(text) ? null : messages.invalidVmids(),
+      validate: validateVmids,
     },
     pool: { type: 'pool', description: messages.poolOption(), isOptional: true },
   },
@@ -116,20 +123,43 @@ export const createBackupJob = declareGuestOperation({
   },
 });
 
+function describeEnabled({
+  job,
+  without,
+}: {
+  readonly job: string;
+  readonly without?: string | undefined;
+}): string {
+  return without === undefined ? messages.enabled({ job }) : messages.enabledWithout({ job, without });
+}
+
 /** Enables a job that selects the guest, and thereby also resumes the backups of the job's other guests. */
 export const enableBackupJob = declareGuestOperation({
   ...common,
   title: 'Enable Backup Job',
   progressTitle: messages.enableProgress(),
   command: 'proxbox.guest.enableBackupJob',
-  options: { job },
-  successMessage: messages.enabled,
-  noOpMessage: messages.enabled,
-  effects: ({ job }) => [{ kind: 'scheduleBackups', by: { job: String(job) } }],
+  options: {
+    job,
+    without: {
+      type: 'text',
+      description: messages.withoutOption(),
+      isOptional: true,
+      validate: validateVmids,
+    },
+  },
+  successMessage: describeEnabled,
+  noOpMessage: describeEnabled,
+  effects: ({ job, without }) => [
+    {
+      kind: 'scheduleBackups',
+      by: { job: String(job), ...(without !== undefined && { without: parseVmidList(without) }) },
+    },
+  ],
   call: {
     method: 'PUT',
     path: jobPath,
-    parameters: ['enabled'],
+    parameters: ['enabled', 'vmid', 'exclude'],
     buildParams: () => ({ enabled: 1 }),
     taskTypes: [],
   },

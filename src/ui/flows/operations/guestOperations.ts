@@ -1,10 +1,12 @@
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
+import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { supportsRemedies, supportsRetention } from '../../../domain/model/writePermissions.ts';
+import { operationLabelMessages } from '../../../domain/text/operationLabelMessages.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { replicaRequestMessages } from '../../changes/replicaRequestMessages.ts';
@@ -167,7 +169,7 @@ async function promptForSteps(
     );
     return null;
   }
-  const steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
+  let steps = baseSteps.map((baseStep) => ({ ...baseStep, options }));
   if (
     (operation === 'enable_backup_job' || operation === 'add_to_backup_job') &&
     supportsRetention(model.permissions(connection.id))
@@ -183,6 +185,14 @@ async function promptForSteps(
           : { guests: guests.map(({ vmid }) => vmid).join(' ') };
       await context.host.form({ kind: 'retention', subject: `${clusterId}/${options.job}`, presets });
       return null;
+    }
+    const { message, retry_options: retry } = checks.find((check) => check.retry_options !== undefined) ?? {};
+    if (retry?.without !== undefined) {
+      const enable = operationLabelMessages.enableJobWithout({ without: retry.without });
+      const question = operationCommandMessages.enableWithout({ without: retry.without });
+      if ((await context.host.ask(question, plainText(message ?? '', 1_000), { enable })) === undefined)
+        return null;
+      steps = steps.map((step) => ({ ...step, options: { ...options, ...retry } }));
     }
   }
   const withHa = followUp === 'add_to_ha' ? await withHaSteps(model, entry, active.intent, steps) : null;

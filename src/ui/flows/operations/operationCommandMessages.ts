@@ -20,6 +20,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   diskSize: '{size} disk',
   notPossible: '{operation} is not possible. {reason}',
   notPossibleForGuest: '{operation} is not possible for {guest}. {reason}',
+  enableWithout: 'Enable the backup job without VMID {without}?',
   choiceUnavailable: '{operation} was not started. {choice}: {problem}',
   rejectedByAggregator: 'The aggregator rejected the operation.',
   guestsNotFound: 'These guests no longer exist. Refresh the view.',

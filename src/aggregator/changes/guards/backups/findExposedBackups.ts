@@ -8,6 +8,7 @@ import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import { isLeftToRoot } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Refusal } from '../rules.ts';
+import { hasLeftStorage } from './hasLeftStorage.ts';
 import type { JobGuest } from './jobRetention.ts';
 import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
@@ -27,10 +28,14 @@ export async function findExposedBackups(probe: ClusterProbe, pruning: Pruning):
   const owners = new BackupOwners(probe, pruning.node);
   const blockers = new Map<JobGuest, Refusal>();
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
-    const blocker = blockers.size > 0 ? null : await checkGuest(probe, owners, pruning, guest);
+    const blocker = await checkGuest(probe, owners, pruning, guest);
     if (blocker !== null) blockers.set(guest, blocker);
   });
-  return guests.flatMap((guest) => blockers.get(guest) ?? [])[0] ?? null;
+  const refusals = guests.flatMap((guest) => blockers.get(guest) ?? []);
+  const [first = null] = refusals;
+  return first?.sharedVmids
+    ? { ...first, sharedVmids: refusals.flatMap(({ sharedVmids = [] }) => sharedVmids) }
+    : first;
 }
 
 /** Applies {@link findExposedBackups} to the jobs of a guest to recover, which must stay possible if a read fails. */
@@ -71,6 +76,7 @@ async function checkGuest(
     return {
       code: 'shared_retention',
       message: messages.otherHostWrites({ ...params, volume: rival.volid }),
+      sharedVmids: [guest.vmid],
     };
   const newest = exposed.at(-1);
   if (newest !== undefined) {
@@ -81,7 +87,7 @@ async function checkGuest(
       count: exposed.length,
       volume: newest.volid,
     });
-    return { code: exposedCode, message };
+    return { code: exposedCode, message, sharedVmids: [guest.vmid] };
   }
   return doubtful === undefined ||
     (await isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Backup', messages.ownerLeftToRoot(params)))
@@ -93,7 +99,7 @@ async function checkGuest(
 async function findRivalBackup(
   probe: ClusterProbe,
   owners: BackupOwners,
-  { node, allBackupsOf }: Pruning,
+  { node, storage, allBackupsOf }: Pruning,
   guest: JobGuest,
   exposed: readonly Archive[],
 ): Promise<Archive | undefined> {
@@ -114,5 +120,7 @@ async function findRivalBackup(
     hasCoexisted ||= (await owners.compare(earlier, guest)) === 'guest';
   if (!hasCoexisted || (await tasks.hasCreatedBackup(newest)) === true) return undefined;
   const { time } = await pveApi.nodeTime.read(probe.api, { node });
-  return time === null || time - newest.ctime < maxRivalAgeSeconds ? newest : undefined;
+  if (time !== null && time - newest.ctime >= maxRivalAgeSeconds) return undefined;
+  const identity = await owners.identityIn(newest);
+  return identity && (await hasLeftStorage(probe.api, storage, { ...newest, identity })) ? undefined : newest;
 }

@@ -23,6 +23,7 @@ export async function findSharedDirectory(
   const own = clusters?.find(({ isOwn }) => isOwn);
   const share = own?.saved?.storages.find(({ name }) => name === job.storage);
   if (share === undefined || (share.exportPath ?? share.share) == null) return null;
+  const shared = new Set<JobGuest>();
   for (const cluster of clusters ?? []) {
     const mounts = cluster.saved?.storages.filter((storage) => isSameDirectory(storage, share)) ?? [];
     if (cluster.isOwn || cluster.isUnreachable || mounts.length === 0) continue;
@@ -38,11 +39,14 @@ export async function findSharedDirectory(
       const { node } = twin;
       for (const other of rivals.filter((each) => includesGuest(each, { ...twin, node })))
         if (!(await keepsAll(api, job, guest.node)) || !(await keepsAll(cluster.api, other, node)))
-          return {
-            code: 'shared_retention',
-            message: messages.sharedDirectory({ guest: guestLabel(guest) }),
-          };
+          shared.add(guest);
     }
   }
-  return null;
+  const [first] = shared;
+  if (first === undefined) return null;
+  return {
+    code: 'shared_retention',
+    message: messages.sharedDirectory({ guest: guestLabel(first) }),
+    sharedVmids: [...shared].map(({ vmid }) => vmid),
+  };
 }

@@ -15,6 +15,7 @@ import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
 import { findNeededBackup } from './findNeededBackup.ts';
 import { findSharedDirectory } from './findSharedDirectory.ts';
+import { guardResumedJob } from './guardResumedJob.ts';
 import {
   includesGuest,
   type JobGuest,
@@ -142,11 +143,9 @@ export async function guardScheduledBackups(
   const jobs = await pveApi.backupJobs.readAll(probe.api);
   const job = jobs.find(({ id }) => id === by.job);
   if (job === undefined) return null;
-  return guardBackupJob(
-    probe,
-    job,
-    jobs,
-    job.enabled === false ? listSelected(await probe.facts(), job) : [guest],
+  if (job.enabled !== false) return guardBackupJob(probe, job, jobs, [guest]);
+  return guardResumedJob(job, listSelected(await probe.facts(), job), by.without ?? [], (edited, members) =>
+    guardBackupJob(probe, edited, jobs, members),
   );
 }
 

@@ -11,7 +11,13 @@ export const pruningMessages = defineMessages('pruning', {
   wouldPruneOther:
     'New backups of {guest} would make the job {job} ({retention}) remove {count} {count:backup|backups} of {others}, which had the same VMID and may be lost or in use under another one. Protect {count:that backup|those backups} in Proxmox or with "proxbox protect-backups", or use another VMID, another storage or a job that keeps all backups. The newest is {volume}.',
   otherHostWrites:
-    'Another host also saves a guest with the VMID of {guest} to {storage}, most recently as {volume}. The job {job} ({retention}) would remove its future backups too. Give each host its own directory or namespace, or use another VMID. If that host has stopped, delete its backups in Proxmox, or try again when they are eight days old.',
+    'Another host also saves a guest with the VMID of {guest} to {storage}, most recently as {volume}. The job {job} ({retention}) would remove its future backups too. Give each host its own directory or namespace, or use another VMID.',
+  enableWithout:
+    'To back up the other guests now, enable the job without {guests}. On the command line, add --without {vmids}.',
+  leavePool:
+    'A job for a pool cannot leave out a guest. To back up the others, move {guests} out of the pool {pool}, and enable the job again.',
+  refusedWithout:
+    'To back up the other guests, take {guests} out of the job in Proxmox, and resolve a second obstacle. {reason}',
   ownerLeftToRoot:
     'The API token cannot read backups. Check that those on {storage} with the VMID of {guest} are its own, because the job will remove them in time.',
   ownerNotChecked:

@@ -32,6 +32,10 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   forPool: 'The job will back up all guests of the pool {pool}, including future ones.',
   willEnable:
     'The job {job} will be enabled. It selects {count} {count:guest|guests} that the API token can see.',
+  willLeave: '{guest} will be taken out of the job, and will get no backups from it.',
+  alreadyEnabled: 'The job {job} is already enabled. To take a guest out of it, edit the job in Proxmox.',
+  noGuestLeft: 'The job {job} would have no guest left. Leave it disabled, or leave out fewer guests.',
+  changedMeanwhile: 'The job {job} has just been changed. Check it, and try again.',
   willResume: 'The job will back up {guests}.',
   jobSettings: 'The job writes to {storage} on the schedule {schedule}.',
   defaultStorage: "the node's default storage",

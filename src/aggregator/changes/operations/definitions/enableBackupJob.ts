@@ -1,6 +1,11 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
-import { enableBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
+import {
+  enableBackupJob as declaration,
+  parseVmidList,
+} from '../../../../contract/operate/guest/backupJobs.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { isSelected, selectionOfJob, selectionWithout } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { includesGuest, type JobGuest } from '../../guards/backups/jobRetention.ts';
 import { guardScheduledBackups, listMembers } from '../../guards/backups/jobRules.ts';
@@ -31,6 +36,25 @@ async function findBlocker(
   return (await findEditBlocker(probe, job)) ?? findStorageBlocker(probe, guest, job.storage);
 }
 
+/** Returns why these guests cannot leave a job as it is enabled. */
+async function findRemovalBlocker(
+  probe: ClusterProbe,
+  job: BackupJobRecord,
+  without: readonly number[],
+): Promise<StepBlocker | null> {
+  if (without.length === 0) return null;
+  const params = { job: job.id };
+  if (job.enabled !== false) return { code: 'job_enabled', message: messages.alreadyEnabled(params) };
+  if (job.pool) return { code: 'job_selects_pool', message: messages.cannotExclude(params) };
+  const members = (await listMembers(probe, job)).map(({ vmid }) => vmid);
+  const vmid = without.find((each) => !members.includes(each));
+  if (vmid !== undefined)
+    return { code: 'not_in_job', message: messages.notSelected({ ...params, guest: guestLabel({ vmid }) }) };
+  return members.every((each) => without.includes(each))
+    ? { code: 'job_empty', message: messages.noGuestLeft(params) }
+    : null;
+}
+
 /** The operation that enables a job. Its notes name every guest whose backups resume. */
 export const enableBackupJob = guestOperation(declaration, {
   ...editsBackupJob,
@@ -38,7 +62,11 @@ export const enableBackupJob = guestOperation(declaration, {
   async isInDesiredState(guest, options, api) {
     const { job } = await readJob(api, options.job);
     if (job === undefined || job.enabled === false) return false;
-    return includesGuest(job, await toJobGuest(new ClusterProbe(api), guest));
+    const without = parseVmidList(options.without);
+    const isStillSelected = (vmid: number): boolean =>
+      isSelected(selectionOfJob(job), { vmid, pool: job.pool });
+    if (without.some(isStillSelected)) return false;
+    return without.includes(guest.vmid) || includesGuest(job, await toJobGuest(new ClusterProbe(api), guest));
   },
 
   async blocker(guest, options, api) {
@@ -46,21 +74,38 @@ export const enableBackupJob = guestOperation(declaration, {
     const { job, jobs } = await readJob(api, options.job);
     if (job === undefined) return unknownJob(options.job, jobs);
     const member = await toJobGuest(probe, guest);
-    if (includesGuest(job, member)) return findBlocker(probe, member, job);
+    if (includesGuest(job, member))
+      return (
+        (await findBlocker(probe, member, job)) ??
+        findRemovalBlocker(probe, job, parseVmidList(options.without))
+      );
     return { code: 'not_in_job', message: messages.notSelected({ job: job.id, guest: guestLabel(guest) }) };
   },
 
   async notes(guest, _api, options, probe) {
     const job = (await probe.backupJobs())?.find(({ id }) => id === options?.job);
     if (job === undefined) return [];
-    const labels = (await listMembers(probe, job)).map((member) => guestLabel(member));
+    const without = parseVmidList(options?.without);
+    const members = await listMembers(probe, job);
+    const labels = members.flatMap((member) => (without.includes(member.vmid) ? [] : guestLabel(member)));
     const notes = [
+      ...members.flatMap((member) =>
+        without.includes(member.vmid) ? messages.willLeave({ guest: guestLabel(member) }) : [],
+      ),
       messages.willEnable({ job: job.id, count: labels.length }),
       ...(await describeRuns(probe, job, guest.node)),
     ];
     for (let start = 0; start < labels.length; start += guestsPerNote)
       notes.push(messages.willResume({ guests: labels.slice(start, start + guestsPerNote).join(', ') }));
     return notes;
+  },
+
+  async extraParams(guest, options, { api }) {
+    if (options.without === undefined) return {};
+    const { job } = await readJob(api, options.job);
+    const selection = job?.enabled === false ? selectionWithout(job, parseVmidList(options.without)) : null;
+    if (selection !== null) return selection;
+    throw new HttpFailure('unexpectedShape', guest.node, messages.changedMeanwhile({ job: options.job }));
   },
 
   findFailure: (_guest, { job }, _api, sent) => findLostEdit(job, sent),
@@ -73,13 +118,13 @@ export const enableBackupJob = guestOperation(declaration, {
       const disabled = jobs.filter((job) => job.enabled === false && includesGuest(job, guest));
       return {
         unavailableReason: disabled.length === 0 ? messages.noDisabledJob() : null,
-        choices: await toJobChoices(
-          api,
-          guest.node,
-          disabled,
-          async (job) =>
-            (await findBlocker(probe, guest, job)) ?? guardScheduledBackups(probe, guest, { job: job.id }),
-        ),
+        choices: await toJobChoices(api, guest.node, disabled, async (job) => {
+          const blocker =
+            (await findBlocker(probe, guest, job)) ??
+            (await guardScheduledBackups(probe, guest, { job: job.id }));
+          // The check of the chosen job offers those options.
+          return blocker?.retryOptions === undefined ? blocker : null;
+        }),
       };
     },
   },

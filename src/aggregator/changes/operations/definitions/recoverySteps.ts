@@ -1,8 +1,7 @@
 import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../../../pve/api/paths.ts';
-import { selectionOfJob } from '../../../../pve/backupSelection.ts';
-import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { selectionWithout } from '../../../../pve/backupSelection.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
 import { includesGuest } from '../../guards/backups/jobRetention.ts';
@@ -51,14 +50,6 @@ export const setBoot: Operation<GuestSubject, OperationOptions<'set_boot'>> = {
   },
 };
 
-/** Proxmox rejects a job without guests. */
-function withoutGuest(job: BackupJobRecord, vmid: number): PveParams {
-  const { all, exclude, vmids } = selectionOfJob(job);
-  if (all) return { exclude: [...new Set([...exclude, vmid])].join() };
-  const others = vmids.filter((other) => other !== vmid);
-  return others.length === 0 ? { enabled: 0 } : { vmid: others.join() };
-}
-
 export const removeFromBackupJob: Operation<GuestSubject, OperationOptions<'remove_from_backup_job'>> = {
   ...immediateEdit,
   ...editsBackupJob,
@@ -77,7 +68,9 @@ export const removeFromBackupJob: Operation<GuestSubject, OperationOptions<'remo
     const { job } = await readJob(api, options.job);
     if (job === undefined || job.pool)
       throw new HttpFailure('unexpectedShape', node, backupJobStepMessages.overwritten(options));
-    return { method: 'PUT', path: `/cluster/backup/${job.id}`, params: withoutGuest(job, vmid) };
+    // Proxmox rejects a job without guests.
+    const params = selectionWithout(job, [vmid]) ?? { enabled: 0 };
+    return { method: 'PUT', path: `/cluster/backup/${job.id}`, params };
   },
   findFailure: (_guest, { job }, _api, sent) => findLostEdit(job, sent),
 };
