@@ -35,7 +35,12 @@ export async function createVolumeRequest(
     const volumes: RequestVolume[] = [];
     const requested = ids.map((volume) => ({ volume }));
     for (const volume of ids) {
-      const offer = await checkVolume({ ...scan, requested }, { volume }, input.old_backups === true, input.unknown_owner === true);
+      const offer = await checkVolume(
+        { ...scan, requested },
+        { volume },
+        input.old_backups === true,
+        input.unknown_owner === true,
+      );
       if (typeof offer === 'string')
         throw notCreated('volume_not_deletable', messages.cannotDelete({ volume, reason: offer }));
       volumes.push(requestVolumeSchema.parse({ ...offer, state: 'requested' }));

@@ -266,7 +266,7 @@ export class BackupOwners {
 
   /**
    * Returns why a backup must be kept even if the user accepts that its owner is unknown: a read has failed, or a living
-   * or lost guest may be its guest.
+   * or lost guest may be its guest. A lost guest that was marked as not needed is no such reason.
    */
   async findKnownClaim(backup: Archive): Promise<Message | null> {
     const [tasks, identity, { guests }] = await Promise.all([
@@ -281,7 +281,7 @@ export class BackupOwners {
     const relation = holder?.kind === backup.kind ? await this.relate(backup, holder) : 'other';
     if (relation === 'unknown') return messages.backupUnreadable.message();
     if (holder !== undefined && relation === 'same') return describeClaim({ ...holder, isOwn: true });
-    return this.#findHeir(backup, identity);
+    return this.#findHeir(backup, identity, true);
   }
 
   /** Returns the last known identity of a backup's guest if a task has deleted that guest, or else why that is not proven. */
@@ -337,9 +337,10 @@ export class BackupOwners {
   }
 
   /** Returns why the guest in a backup may live on as another one, or may be lost. */
-  async #findHeir(backup: Archive, identity: GuestIdentity): Promise<Message | null> {
+  async #findHeir(backup: Archive, identity: GuestIdentity, skipsDismissed = false): Promise<Message | null> {
     const { vmid, kind, ctime, volid } = backup;
-    const [guest] = await this.trace({ ...backup, knownIdentity: identity });
+    const traced = await this.trace({ ...backup, knownIdentity: identity });
+    const guest = traced.find(({ isDismissed }) => !(isDismissed && skipsDismissed));
     if (guest !== undefined) return describeClaim(guest);
     const holder = (await this.#probe.facts()).guests.get(vmid);
     const isUnproven =
@@ -348,7 +349,7 @@ export class BackupOwners {
     if (isUnproven) return messages.mayBeSameGuest.message({ guest: guestLabel(holder) });
     const tasks = await this.readTasks();
     return this.#findSuccessor(
-      { vmid, kind, identity, backedUpAtSeconds: ctime, tasks },
+      { vmid, kind, identity, backedUpAtSeconds: ctime, tasks, skipsDismissed },
       storageOfVolume(volid),
     );
   }

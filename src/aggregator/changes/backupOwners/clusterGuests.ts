@@ -1,6 +1,6 @@
 import { orNull } from '../../../http/orNull.ts';
 import { type GuestIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
-import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
+import type { SavedGuest, VanishedGuest } from '../../collect/backups/backupInventory.ts';
 import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import type { MonitoredCluster } from '../clusterAccess.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
@@ -19,7 +19,7 @@ export interface ClusterGuests extends Pick<MonitoredCluster, 'isOwn' | 'saved'>
   readonly tasks: TaskHistory;
   readonly listed: readonly (KnownGuest & { readIdentity(): Promise<GuestIdentity | null> })[];
   /** The guests that were saved, and are not listed now. They may be lost, deleted or out of reach. */
-  readonly missing: readonly (KnownGuest & { readonly lastSeenMs: number })[];
+  readonly missing: readonly (KnownGuest & Pick<VanishedGuest, 'lastSeenMs' | 'loss'>)[];
   /** Whether all guests and all task logs were listed. */
   readonly isComplete: boolean;
 }

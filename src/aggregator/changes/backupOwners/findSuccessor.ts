@@ -15,6 +15,8 @@ export interface DeletedGuest {
   readonly backedUpAtSeconds: number;
   /** The tasks of its cluster. */
   readonly tasks: TaskHistory;
+  /** Whether to ignore the lost guests that were marked as not needed. */
+  readonly skipsDismissed?: boolean;
 }
 
 type Successor = Pick<KnownGuest, 'vmid' | 'kind' | 'name'>;
@@ -100,6 +102,7 @@ function findMissing(deleted: DeletedGuest, { missing, tasks }: ClusterGuests): 
   const { kind, identity } = deleted;
   for (const guest of missing) {
     const { vmid, name, savedIdentity } = guest;
+    if (deleted.skipsDismissed && guest.loss === 'dismissed') continue;
     const seenAtSeconds = guest.lastSeenMs / 1000;
     const isAlike = savedIdentity === null ? name === identity.name : resembles(identity, savedIdentity);
     if (guest.kind !== kind || !isAlike || seenAtSeconds < deleted.backedUpAtSeconds) continue;

@@ -167,6 +167,13 @@ export class TaskHistory {
       : undefined;
   }
 
+  /** Like {@link deletionOf}, also if only the timeline still has that deletion. */
+  isFreedByDeletion(vmid: number): boolean {
+    return this.of(vmid).length > 0
+      ? this.deletionOf(vmid) !== undefined
+      : this.currentPeriodOf(vmid).start?.type === 'deleted';
+  }
+
   /** Returns the task that last created or restored a guest. A clone has none, because its task names the source. */
   creationOf(vmid: number): Task | undefined {
     return this.of(vmid).find((task) => hasCompleted(task, 'create', 'restore'));

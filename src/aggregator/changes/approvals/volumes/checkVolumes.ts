@@ -16,7 +16,13 @@ import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
 /** Checks the volumes of a request against the live cluster. */
 
-const files: readonly RequestVolume['category'][] = ['backup', 'old_backup', 'unknown_backup', 'image', 'template'];
+const files: readonly RequestVolume['category'][] = [
+  'backup',
+  'old_backup',
+  'unknown_backup',
+  'image',
+  'template',
+];
 
 /** Returns how to delete a volume, or the sentences that say why it must be kept. Rejects with `HttpFailure`. */
 export async function checkVolume(
@@ -44,7 +50,9 @@ export async function checkVolume(
 export const alreadyGone = Symbol('already gone');
 
 async function checkRow(scan: StorageScan, row: RequestVolume) {
-  return (await isGone(scan, row)) ? alreadyGone : checkVolume(scan, row, row.category === 'old_backup', row.category === 'unknown_backup');
+  return (await isGone(scan, row))
+    ? alreadyGone
+    : checkVolume(scan, row, row.category === 'old_backup', row.category === 'unknown_backup');
 }
 
 /** A disk that is not listed may have been moved or reassigned, and a backup may be hidden from the token. */

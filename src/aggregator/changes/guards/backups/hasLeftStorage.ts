@@ -2,7 +2,7 @@ import { mayBeSameVolume } from '../../../../domain/hardware/networkVolume.ts';
 import { defaultStorage } from '../../../../domain/model/systemDisk.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { type GuestIdentity, generatedIdsOf } from '../../../../pve/guestIdentity.ts';
-import { lastIdentityOf } from '../../../collect/backups/vanishedGuests.ts';
+import { lastIdentityOf } from '../../../collect/backups/backupInventory.ts';
 import type { StorageConfig } from '../../../collect/storage/storageSites.ts';
 import type { ClusterApi, MonitoredCluster } from '../../clusterAccess.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';

@@ -80,9 +80,14 @@ export async function readStanding(scan: StorageScan, volume: PveVolume, backup:
         ? ownerMessages.guestNotDeleted.message({ guest: guestLabel(needing) })
         : reasons.inUseElsewhere.message(),
     );
-  if (owner.state === 'deleted' && (scan.facts.guests.has(vmid) || scan.tasks.deletionOf(vmid)))
+  if (owner.state === 'deleted' && (scan.facts.guests.has(vmid) || scan.tasks.isFreedByDeletion(vmid)))
     return { ...saved, verdict: 'deleted' };
-  const reason = owner.state === 'unknown' ? owner.reason : undefined;
+  const claim = owner.state === 'unknown' ? owner.reason : undefined;
+  const isDoubt = [undefined, ownerMessages.foreignBackup.code, ownerMessages.earlierGuest.code].includes(
+    claim?.code,
+  );
+  // A missing proof of a deletion is reported before anything else, so a guest may still claim the backup.
+  const reason = (isDoubt ? await owners.findKnownClaim(backup) : null) ?? claim;
   const isReason = (...formats: { readonly code: string }[]) =>
     formats.some(({ code }) => code === reason?.code);
   if (isReason(ownerMessages.backupUnreadable, ownerMessages.ownerUnknown))

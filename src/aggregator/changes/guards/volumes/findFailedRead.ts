@@ -11,18 +11,13 @@ const maxConcurrentReads = 4;
 
 const unsavedByScan = new WeakMap<StorageScan, Promise<GuestFacts[] | null>>();
 
-/** Returns an obstacle unless everything was read that could show the owner of a backup. Rejects if the store fails. */
+/** Returns an obstacle unless all guests were read that could be the owner of a backup. Rejects if the store fails. */
 export async function findFailedRead(scan: StorageScan, backup: Archive): Promise<Message | null> {
-  const holder = scan.facts.guests.get(backup.vmid);
-  if (holder?.kind === backup.kind && (await scan.owners.compare(backup, holder)) === 'unknown')
-    return messages.backupUnreadable.message();
   const reading = unsavedByScan.get(scan) ?? listUnsavedGuests(scan);
   unsavedByScan.set(scan, reading);
   const unsaved = await reading;
   const isUnread =
-    unsaved === null ||
-    unsaved.some(({ vmid, kind }) => vmid === backup.vmid && kind === backup.kind) ||
-    (await scan.tasks.hasCreatedBackup(backup)) === null;
+    unsaved === null || unsaved.some(({ vmid, kind }) => vmid === backup.vmid && kind === backup.kind);
   return isUnread ? messages.ownerUnknown.message() : null;
 }
 

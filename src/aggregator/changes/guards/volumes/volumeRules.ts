@@ -27,9 +27,7 @@ export const backupRules = {
   protected: ({ volume }) => volume.protected === true && reasons.protected.message(),
   activity: ({ scan, volume }) => firstRefusal(activityRules, { scan, volume, isNodeLocal: false }),
   async notDeleted({ scan, volume, vmid }) {
-    const isLogged = scan.tasks.of(vmid).length > 0;
-    if (isLogged ? scan.tasks.deletionOf(vmid) : scan.tasks.currentPeriodOf(vmid).start?.type === 'deleted')
-      return null;
+    if (scan.tasks.isFreedByDeletion(vmid)) return null;
     const owner = findSeries((await scan.owners.surveyed()).under(vmid), volume)?.owner;
     const guest = owner && scan.facts.guests.get(owner.vmid);
     return guest

@@ -81,186 +81,189 @@ const failSpare =
   ({ spare }) =>
     spare.faults.set({ kind: '500', path });
 
-describeRefusals<typeof backupRules & typeof backupOwnerMessages>('deleting a backup', {
-  protected: {
-    ...deleted,
-    code: 'protected',
-    hazards: { 'it is protected': editRows('storageContent', () => ({ protected: 1 })) },
-  },
-  activity: [
-    {
+describeRefusals<typeof backupRules & Omit<typeof backupOwnerMessages, 'mayBeSameGuest'>>(
+  'deleting a backup',
+  {
+    protected: {
       ...deleted,
-      code: 'task_running',
-      hazards: { 'a restore is running': logTask('vzrestore', 400, { status: 'running' }) },
+      code: 'protected',
+      hazards: { 'it is protected': editRows('storageContent', () => ({ protected: 1 })) },
     },
-    {
+    activity: [
+      {
+        ...deleted,
+        code: 'task_running',
+        hazards: { 'a restore is running': logTask('vzrestore', 400, { status: 'running' }) },
+      },
+      {
+        ...deleted,
+        site: { guests: 0 },
+        code: 'node_offline',
+        hazards: { 'a node is offline': loseThirdNode },
+      },
+    ],
+    notDeleted: {
       ...deleted,
-      site: { guests: 0 },
-      code: 'node_offline',
-      hazards: { 'a node is offline': loseThirdNode },
-    },
-  ],
-  notDeleted: {
-    ...deleted,
-    code: 'not_deleted',
-    hazards: {
-      'a restore of its guest has failed': logTask('qmrestore', 300, { status: 'no space' }),
-      'the deletion has failed': editWhere('nodeTasks', { type: 'qmdestroy' }, { status: 'locked' }),
-    },
-  },
-  claimed: { ...deleted, code: 'unlisted', hazards: { 'a guest has its VMID': create(300) } },
-  ownerHidden: {
-    ...deleted,
-    site: withUnnamedClones,
-    code: 'guests_hidden',
-    hazards: {
-      'a hidden guest has its VMID': [
-        hideGuest(300),
-        create(310, 'base'),
-        administer((admin) => admin.clone(310, 300)),
-      ],
-    },
-  },
-  foreignBackup: {
-    ...deleted,
-    code: 'foreign_backup',
-    hazards: {
-      'no task has created it': omitTasks('vzdump'),
-      'it has no time': editRows('storageContent', () => ({ ctime: undefined })),
-    },
-  },
-  earlierGuest: {
-    ...living,
-    site: withUnnamedClones,
-    code: 'earlier_guest',
-    hazards: {
-      'a clone took the VMID of its lost guest': [
-        lose(300),
-        create(310, 'base'),
-        administer((admin) => admin.clone(310, 300)),
-        backUp,
-      ],
-      'a clone without backups took the VMID of a saved guest': [
-        saveGuests,
-        lose(300),
-        create(310, 'base'),
-        administer((admin) => admin.clone(310, 300)),
-      ],
-      'a new guest took that VMID': [lose(300), create(300)],
-    },
-    harmless: {
-      'another guest was cloned between two of its backups': [
-        create(310, 'base'),
-        administer((admin) => admin.clone(310, 311)),
-        backUp,
-      ],
-    },
-  },
-  backupUnreadable: {
-    ...deleted,
-    code: 'backup_unreadable',
-    hazards: { 'its configuration cannot be read': failRead('savedConfig') },
-  },
-  guestNotDeleted: [
-    {
-      ...deleted,
-      code: 'guest_not_deleted',
+      code: 'not_deleted',
       hazards: {
-        'it was restored with new IDs and a new name': [restoreAs(301, { unique: 1 }), rename(301)],
-        'an unsaved guest with its IDs has just been renamed': [
-          restoreAs(301),
-          omitTasks('qmrestore'),
-          rename(301),
-        ],
-        'a guest has its IDs, without a logged restore': [restoreAs(301), omitTasks('qmrestore')],
-        'such a guest has just been lost': [restoreAs(301), omitTasks('qmrestore'), saveGuests, lose(301)],
-        'such a guest was lost earlier': [
-          restoreAs(301),
-          omitTasks('qmrestore'),
-          saveGuests,
-          lose(301),
-          saveGuests,
-        ],
-        'such a guest has replaced a saved one': [
-          create(301, 'mail'),
-          saveGuests,
-          destroy(301),
-          restoreAs(301),
-          omitTasks('qmrestore'),
+        'a restore of its guest has failed': logTask('qmrestore', 300, { status: 'no space' }),
+        'the deletion has failed': editWhere('nodeTasks', { type: 'qmdestroy' }, { status: 'locked' }),
+      },
+    },
+    claimed: { ...deleted, code: 'unlisted', hazards: { 'a guest has its VMID': create(300) } },
+    ownerHidden: {
+      ...deleted,
+      site: withUnnamedClones,
+      code: 'guests_hidden',
+      hazards: {
+        'a hidden guest has its VMID': [
+          hideGuest(300),
+          create(310, 'base'),
+          administer((admin) => admin.clone(310, 300)),
         ],
       },
-      harmless: { 'the restored guest was deleted too': [restoreAs(301), saveGuests, destroy(301)] },
     },
-    {
+    foreignBackup: {
+      ...deleted,
+      code: 'foreign_backup',
+      hazards: {
+        'no task has created it': omitTasks('vzdump'),
+        'it has no time': editRows('storageContent', () => ({ ctime: undefined })),
+      },
+    },
+    earlierGuest: {
       ...living,
-      code: 'guest_not_deleted',
+      site: withUnnamedClones,
+      code: 'earlier_guest',
       hazards: {
-        'a guest has its IDs, and a later backup is foreign': [
-          restoreAs(301),
-          omitTasks('qmrestore'),
-          putForeignBackup,
-        ],
-        'a guest has the IDs of a later backup': [
+        'a clone took the VMID of its lost guest': [
+          lose(300),
+          create(310, 'base'),
+          administer((admin) => admin.clone(310, 300)),
           backUp,
-          setOption(300, 'smbios1', 'uuid=00000000-0000-4000-8000-000000000001'),
-          rename(300),
-          administer(async (admin) => admin.restore(await admin.backUp(300), 301)),
-          omitTasks('qmrestore'),
+        ],
+        'a clone without backups took the VMID of a saved guest': [
+          saveGuests,
+          lose(300),
+          create(310, 'base'),
+          administer((admin) => admin.clone(310, 300)),
+        ],
+        'a new guest took that VMID': [lose(300), create(300)],
+      },
+      harmless: {
+        'another guest was cloned between two of its backups': [
+          create(310, 'base'),
+          administer((admin) => admin.clone(310, 311)),
+          backUp,
         ],
       },
     },
-  ],
-  ownerUnknown: [
-    {
+    backupUnreadable: {
       ...deleted,
-      code: 'owner_unknown',
-      hazards: {
-        'a guest of unknown origin cannot be read': [
-          failRead('guestConfig'),
-          create(301, 'mail'),
-          omitTasks('qmcreate'),
-        ],
-        'a guest of unknown origin is being created': [
-          create(301, 'mail'),
-          omitTasks('qmcreate'),
-          setGuest(301, { lock: 'create' }),
-        ],
-      },
+      code: 'backup_unreadable',
+      hazards: { 'its configuration cannot be read': failRead('savedConfig') },
     },
-    {
-      ...twoClusters,
-      code: 'owner_unknown',
-      hazards: {
-        'another cluster has restored it': (site) => {
-          attachBackups(site.spare.actualState, site.actualState, 'pbs');
-          return guestLives(site, site.spare).restore(`old-${backupOf(site)}`, 400, { unique: 1 });
+    guestNotDeleted: [
+      {
+        ...deleted,
+        code: 'guest_not_deleted',
+        hazards: {
+          'it was restored with new IDs and a new name': [restoreAs(301, { unique: 1 }), rename(301)],
+          'an unsaved guest with its IDs has just been renamed': [
+            restoreAs(301),
+            omitTasks('qmrestore'),
+            rename(301),
+          ],
+          'a guest has its IDs, without a logged restore': [restoreAs(301), omitTasks('qmrestore')],
+          'such a guest has just been lost': [restoreAs(301), omitTasks('qmrestore'), saveGuests, lose(301)],
+          'such a guest was lost earlier': [
+            restoreAs(301),
+            omitTasks('qmrestore'),
+            saveGuests,
+            lose(301),
+            saveGuests,
+          ],
+          'such a guest has replaced a saved one': [
+            create(301, 'mail'),
+            saveGuests,
+            destroy(301),
+            restoreAs(301),
+            omitTasks('qmrestore'),
+          ],
         },
-        'a cluster with its storage does not respond': failSpare('/'),
-        'that cluster does not list its tasks': (site) =>
-          perform(site, failSpare(`/nodes/${site.spare.nodes[0]}/tasks`)),
-        'that cluster hides guests': ({ spare }) =>
-          spare.setPermissions([{ path: '/', privileges: ['Sys.Audit', 'Datastore.Audit'] }]),
+        harmless: { 'the restored guest was deleted too': [restoreAs(301), saveGuests, destroy(301)] },
       },
-    },
-    {
-      ...twoClusters,
-      code: 'owner_unknown',
-      prepare: [
-        twoClusters.prepare,
-        ({ spare }) => Object.assign(spare.storage('pbs').configuration, { datastore: 'other' }),
-      ],
-      stage: [twoClusters.stage, failSpare('/')],
-      hazards: {
-        'an unreadable cluster was never saved, so that its storages are unknown': (site) =>
-          site.configure({
-            clusters: site.config.clusters.map((each, index) =>
-              index === 1 ? { ...each, name: 'new' } : each,
-            ),
-          }),
+      {
+        ...living,
+        code: 'guest_not_deleted',
+        hazards: {
+          'a guest has its IDs, and a later backup is foreign': [
+            restoreAs(301),
+            omitTasks('qmrestore'),
+            putForeignBackup,
+          ],
+          'a guest has the IDs of a later backup': [
+            backUp,
+            setOption(300, 'smbios1', 'uuid=00000000-0000-4000-8000-000000000001'),
+            rename(300),
+            administer(async (admin) => admin.restore(await admin.backUp(300), 301)),
+            omitTasks('qmrestore'),
+          ],
+        },
       },
-    },
-  ],
-});
+    ],
+    ownerUnknown: [
+      {
+        ...deleted,
+        code: 'owner_unknown',
+        hazards: {
+          'a guest of unknown origin cannot be read': [
+            failRead('guestConfig'),
+            create(301, 'mail'),
+            omitTasks('qmcreate'),
+          ],
+          'a guest of unknown origin is being created': [
+            create(301, 'mail'),
+            omitTasks('qmcreate'),
+            setGuest(301, { lock: 'create' }),
+          ],
+        },
+      },
+      {
+        ...twoClusters,
+        code: 'owner_unknown',
+        hazards: {
+          'another cluster has restored it': (site) => {
+            attachBackups(site.spare.actualState, site.actualState, 'pbs');
+            return guestLives(site, site.spare).restore(`old-${backupOf(site)}`, 400, { unique: 1 });
+          },
+          'a cluster with its storage does not respond': failSpare('/'),
+          'that cluster does not list its tasks': (site) =>
+            perform(site, failSpare(`/nodes/${site.spare.nodes[0]}/tasks`)),
+          'that cluster hides guests': ({ spare }) =>
+            spare.setPermissions([{ path: '/', privileges: ['Sys.Audit', 'Datastore.Audit'] }]),
+        },
+      },
+      {
+        ...twoClusters,
+        code: 'owner_unknown',
+        prepare: [
+          twoClusters.prepare,
+          ({ spare }) => Object.assign(spare.storage('pbs').configuration, { datastore: 'other' }),
+        ],
+        stage: [twoClusters.stage, failSpare('/')],
+        hazards: {
+          'an unreadable cluster was never saved, so that its storages are unknown': (site) =>
+            site.configure({
+              clusters: site.config.clusters.map((each, index) =>
+                index === 1 ? { ...each, name: 'new' } : each,
+              ),
+            }),
+        },
+      },
+    ],
+  },
+);
 
 /** The answer has the verdict of the backup's row as its code. */
 const unknownOwner = {
