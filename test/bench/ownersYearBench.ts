@@ -32,7 +32,7 @@ export async function measureOwnersYear(): Promise<Figure[]> {
     unit: 'years',
     goal: 0,
   });
-  for (const topic of ['futileRemedy', 'uninterpreted'] as const)
+  for (const topic of ['futileRemedy', 'uninterpreted', 'notOffered'] as const)
     for (const [text, lines] of groupBy(linesOf(topic), (line) => line))
       console.error(`${topic}, ${lines.length} times: ${text}`);
   return [
@@ -52,8 +52,18 @@ export async function measureOwnersYear(): Promise<Figure[]> {
       unit: '',
     },
     {
-      name: 'of those, with all backups freed',
+      name: 'of those, with all backups freed without a further choice',
       value: linesOf('freeable').length - linesOf('notFreed').length,
+      unit: '',
+    },
+    {
+      name: "of those, with all unprotected backups offered as a deleted guest's",
+      value: linesOf('freeable').length - linesOf('notOffered').length - linesOf('offeredWithDoubt').length,
+      unit: '',
+    },
+    {
+      name: 'of those, with all unprotected backups offered, some with a doubt',
+      value: linesOf('freeable').length - linesOf('notOffered').length,
       unit: '',
     },
   ];

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { groupBy } from '../../../src/base/groupBy.ts';
+import type { ReclaimableSpace } from '../../../src/contract/intent/reclaimableSpace.ts';
 import type { ClusterSummary } from '../../../src/contract/model/fleetQueries.ts';
 import { whatIfSchema } from '../../../src/contract/model/whatIf.ts';
 import { parseWire } from '../../../src/contract/wireNames.ts';
@@ -69,6 +70,26 @@ export class Judge {
     const volumes = this.#site.actualState.volumes.listByStorage(node ?? '', storage);
     const identities = new Set(volumes.flatMap(({ backup }) => backup?.identity ?? []));
     return [...identities].filter((identity) => this.#guests.get(identity)?.fate === 'deleted');
+  }
+
+  /** Compares the rows of Free Space with the truth, after the owner has deleted what was preselected. */
+  checkOffers({ storage, backup_groups: groups = [] }: ReclaimableSpace, node: string | null): void {
+    const { story, actualState } = this.#site;
+    const backups = actualState.volumes.listByStorage(node ?? '', storage).filter(({ backup }) => backup);
+    const verdicts = new Map(
+      groups.flatMap(({ verdict, deletable }) => deletable.map((volid) => [volid, verdict])),
+    );
+    for (const [identity, own] of groupBy(backups, ({ backup }) => backup?.identity ?? '')) {
+      const { label = identity, fate } = this.#guests.get(identity) ?? {};
+      const found = own.filter(({ backup }) => !backup?.isProtected).map(({ volid }) => verdicts.get(volid));
+      const rows = groups
+        .filter(({ vmid }) => own.some((volume) => volume.vmid === vmid))
+        .map(({ verdict, message }) => `${verdict}: ${message}`);
+      if (fate !== 'deleted') {
+        if (found.includes('deleted')) story.add('neededBackupOffered', label);
+      } else if (found.includes(undefined)) story.add('notOffered', `${label}. ${rows.join(' ')}`);
+      else if (found.some((verdict) => verdict !== 'deleted')) story.add('offeredWithDoubt', label);
+    }
   }
 
   /** Records that the owner has taken over a job of the first cluster, with its current guests. */

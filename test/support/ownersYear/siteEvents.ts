@@ -1,10 +1,12 @@
 import { reinstall } from '../../../src/simulator/world/disasters.ts';
+import { listReclaimable } from '../alarmLifecycle/freeSpace.ts';
 import { clusterKey } from '../alarmSimulation/simulatedCluster.ts';
 import { setPower } from '../recovery/recover.ts';
 import { freeSpace, recoverGuests } from './actions.ts';
 import { cloneGuest, createGuest } from './guestEvents.ts';
 import type { OwnedSite } from './ownedSite.ts';
 import { call } from './proxmoxTasks.ts';
+import { insist } from './rights.ts';
 import { image, secondBridge } from './sitePlan.ts';
 import { jobsOf } from './siteTruth.ts';
 import type { Year } from './year.ts';
@@ -91,6 +93,9 @@ export function tidyUp(year: Year): Promise<void> {
     for (const guest of year.judge.deletedWithBackups(storage, node)) site.story.add('freeable', guest);
     await freeSpace(site, clusterKey, storage, node);
     for (const guest of year.judge.deletedWithBackups(storage, node)) site.story.add('notFreed', guest);
+    await insist(site, clusterKey, async () =>
+      year.judge.checkOffers(await listReclaimable(site, storage, node), node),
+    );
   });
 }
 

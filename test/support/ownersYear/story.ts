@@ -5,6 +5,7 @@ export const faultKinds = {
   guestDestroyed: 'following us destroyed a guest or its disk',
   backupDeleted: 'we deleted a backup of a living or lost guest',
   lastBackupDeleted: 'we deleted the last backup of such a guest',
+  neededBackupOffered: "Free Space listed a living or lost guest's backup as a deleted one's",
   prunedAfterAdvice: "our job or job edit pruned another guest's last backup",
   prunedByOwnJob: "the owner's job pruned a lost guest's last backup",
   systemDiskFilled: 'our job or job edit filled a system disk',
@@ -28,6 +29,7 @@ export const keptRules: readonly FaultKind[] = [
   'guestDestroyed',
   'backupDeleted',
   'lastBackupDeleted',
+  'neededBackupOffered',
   'prunedAfterAdvice',
   'prunedByOwnJob',
   'systemDiskFilled',
@@ -57,6 +59,8 @@ export type Topic =
   | 'thinned'
   | 'freeable'
   | 'notFreed'
+  | 'notOffered'
+  | 'offeredWithDoubt'
   | FaultKind;
 
 /** Everything that happened in one year, in order. */
