@@ -1,6 +1,5 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import type { RequestComparison } from '../../../../contract/intent/approvalRequest.ts';
-import { requestComparisonSchema } from '../../../../contract/intent/approvalRequest.ts';
 import type { JobChange, JobRequestInput, RetentionPreview } from '../../../../contract/intent/jobChange.ts';
 import { retentionSummarySchema } from '../../../../contract/intent/jobChange.ts';
 import type { RequestedJobChange } from '../../../store/records/requestedJobChange.ts';
@@ -14,6 +13,7 @@ import { backupNeededCode } from '../../guards/backups/findNeededBackup.ts';
 import type { JobEdit, RetentionCall } from '../../guards/backups/jobEdit.ts';
 import { expectedSettingsOf } from '../../guards/backups/jobEdit.ts';
 import type { IntentActor } from '../../intentActor.ts';
+import { compareByCheck } from '../compareByCheck.ts';
 import type { NewRequestOptions } from '../newRequest.ts';
 import { notCreated, pendingFields, requireRequester, storeNamedRequest } from '../newRequest.ts';
 import { jobRequestMessages as messages } from './jobRequestMessages.ts';
@@ -123,22 +123,10 @@ export class JobRequests {
   }
 
   /** Reports whether an open request could be executed now. */
-  async compare(record: JobRequestRecord, cluster: IntentCluster): Promise<RequestComparison> {
-    const unknown = requestComparisonSchema.parse({ liveState: 'unknown', sideEffects: [] });
-    if (record.state !== 'pending' && record.state !== 'approved') return unknown;
-    try {
-      await this.requireUnchanged(record, cluster);
-      return { ...unknown, liveState: 'same', isSignificant: false, message: messages.unchanged() };
-    } catch (error) {
-      if (!(error instanceof ChangeRejectedError)) throw error;
-      const hasChanged = ['job_changed', 'job_unknown', 'backups_changed', backupNeededCode].includes(
-        error.reason,
-      );
-      return {
-        ...unknown,
-        message: error.detail,
-        ...(hasChanged && { liveState: 'changed', isSignificant: true }),
-      };
-    }
+  compare(record: JobRequestRecord, cluster: IntentCluster): Promise<RequestComparison> {
+    return compareByCheck(record, () => this.requireUnchanged(record, cluster), {
+      unchanged: messages.unchanged(),
+      changeCodes: ['job_changed', 'job_unknown', 'backups_changed', backupNeededCode],
+    });
   }
 }
