@@ -126,6 +126,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       findOpenRequest: async (vmid) => store?.approvalRequests.findOpen(key, vmid),
       copySources: { ...copySources, ownKey: key },
       storedEvidence: storedEvidence(key),
+      reloadOwners: (): void => collector.reloadOwners(key),
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
       knownReplication: (): ClusterReplication | undefined =>
         collector.records(key)?.clusters[0]?.replication,

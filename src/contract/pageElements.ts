@@ -119,6 +119,8 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
   /** Lists what can be deleted from a storage, and deletes the selection through an approval request. */
   z.strictObject({ kind: z.literal('freeSpace'), id: z.string().max(400) }),
   z.strictObject({ kind: z.literal('setRetention'), id: z.string().max(400), job: z.string().max(64) }),
+  /** Confirms that a guest is the one in the earlier backups or the lost record of its VMID. */
+  z.strictObject({ kind: z.literal('confirmGuest'), id: z.string().max(400) }),
   /** `id` is the guest whose page lists the backup. */
   z.strictObject({ kind: z.literal('deleteBackup'), id: z.string().max(400), volume: z.string().max(400) }),
   /** Drains a node, after showing the plan for each guest. */

@@ -15,12 +15,12 @@ const documented: readonly (readonly [RegExp, readonly Role[]])[] = [
   [/\/(approve|reject)$/, ['approver', 'administrator']],
   [/\/execute$/, ['approver', ...operators]],
   [/deletion-requests\/volumes$/, ['storage_manager']],
-  [/deletion-requests\/retention$/, ['job_manager']],
+  [/deletion-requests\/(retention|guest-confirmation)$|guest-confirmations$/, ['job_manager']],
   [/ \/consoles|storage-commands$| \/uploads$/, operators],
   // These routes find only the caller's own uploads.
   [/ \/uploads\//, roles],
   [
-    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate|retention)\/preview)$/,
+    /^GET|acknowledgements|attention\/dismissals|\/(mcp|refresh|what-if|fixes|maintenance-readiness|placement|plan|restore-preview|root-command|(rolling-updates|operate|retention|guest-confirmations)\/preview)$/,
     roles,
   ],
   [

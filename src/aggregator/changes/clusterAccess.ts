@@ -90,6 +90,8 @@ export interface ClusterApi {
   readLostVmids?(): Promise<readonly number[]>;
   /** Returns the replication as last polled, with the failovers that Proxmox does not record. */
   knownReplication?(): ClusterReplication | undefined;
+  /** Has the collector read the stored timelines again, and check the backups and the lost guests against them. */
+  reloadOwners?(): void;
   /** Returns the monitoring of the guests' starts. */
   startMonitor?(): StartMonitor | undefined;
   /** Returns whether the backup server behind a storage has a prune job for it; `null` if that is unknown. */

@@ -76,6 +76,8 @@ export interface MutableFleetCollector extends FleetCollector {
   /** Whether the clusters are polled continuously, because a handle from `watch` is held. */
   readonly isPolling: boolean;
   readonly onDidChangePolling: Event<boolean>;
+  /** Checks a cluster's backups and lost guests again, after its stored timelines have changed. */
+  reloadOwners(clusterKey: string): void;
   /** Replaces the alarm thresholds of all clusters, and publishes the changes. */
   setThresholds(thresholds: FleetThresholds): void;
 }
@@ -279,6 +281,12 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     },
     dismissLostGuests: async (clusterKey, vmids) =>
       findEntry(clusterKey)?.collector.lostGuests.dismiss(vmids),
+    reloadOwners(clusterKey) {
+      const entry = findEntry(clusterKey);
+      entry?.collector.backups.invalidate();
+      entry?.collector.lostGuests.invalidate();
+      void entry?.loop.runNow();
+    },
     setRollingUpdate(clusterKey, run) {
       const entry = findEntry(clusterKey);
       if (entry?.collector.setRollingUpdate(run) === true) publish(entry);

@@ -240,7 +240,9 @@ function requestTable(requests: readonly ApprovalRequest[]): string[] {
     requests.map((request) => {
       const { id, state, action, cluster, requested_by, reason } = request;
       const subject =
-        request.volumes === undefined ? formatGuestLabel(request) : `${request.name}@${request.node}`;
+        request.volumes === undefined
+          ? formatGuestLabel(request.confirmation ?? request)
+          : `${request.name}@${request.node}`;
       return [id, state, action, cluster, subject, requested_by, reason];
     }),
   );

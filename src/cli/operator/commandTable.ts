@@ -63,6 +63,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('restore', async () => (await import('./restoreCommand.ts')).restoreCommand),
   entry('recover', async () => (await import('./recoverCommands.ts')).recoverCommand),
   entry('dismissLost', async () => (await import('./dismissLostCommand.ts')).dismissLostCommand),
+  entry('confirmGuest', async () => (await import('./confirmGuestCommand.ts')).confirmGuestCommand),
   entry('retireOriginals', async () => (await import('./recoverCommands.ts')).retireOriginalsCommand),
   entry('export', async () => (await import('./exportCommand.ts')).exportCommand),
   entry('plan', async () => (await import('./planCommands.ts')).planCommand),

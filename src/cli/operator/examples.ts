@@ -22,6 +22,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   ],
   notifications: ['nodeLost node:prod/px-04'],
   'dismiss-lost': ['--cluster prod', '104 105 --cluster prod'],
+  'confirm-guest': ['104 --dry-run', '104 --cluster prod'],
   'retire-originals': ['--cluster prod'],
   history: ['web-1', '--person root@pam --from 2026-03-01 --to 2026-03-31', '--failed'],
   snapshots: ['web-1', '--name before-upgrade'],

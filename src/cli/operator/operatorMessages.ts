@@ -205,9 +205,9 @@ export const operatorMessages = defineMessages('cliOperator', {
   uploadChecksumOption: 'store the file only if it has this MD5, SHA-1 or SHA-2 checksum',
   storageNodeOption: 'the node of a local storage',
   requestReasonOption: 'the reason, for the approver and the audit journal',
-  allRequestsOption: 'also list the requests for storages, drills and backup jobs',
+  allRequestsOption: 'also list the requests for storages, drills, backup jobs and confirmations of guests',
   volumeRequestsOpen:
-    '{count} {count:request|requests} for a storage, a drill or a backup job {count:is|are} not listed. Add --all.',
+    '{count} {count:request|requests} for a storage, a drill, a backup job or a confirmation {count:is|are} not listed. Add --all.',
   deleteVolumesHint: 'To request their deletion, run "proxbox delete-volumes".',
   deleteBackupsHint: 'To delete the backups of a deleted guest, run "proxbox delete-backups".',
   unknownOwnerHint:

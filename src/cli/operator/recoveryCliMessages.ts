@@ -54,6 +54,7 @@ export const recoveryCliMessages = defineMessages('cliRecovery', {
 
   dismissLost: 'mark lost guests as not needed, which ends their alarm',
   dismissArgument: 'mark only these guests',
+  confirmGuest: 'confirm that a guest is the one in its earlier backups, where nothing proves that',
 
   retireOriginals: 'turn off the guests that were recovered elsewhere',
   returnedOption: 'the cluster that has returned',

@@ -6,6 +6,7 @@ import { restoreValidationMessages } from '../operate/optionValidationMessages.t
 import { backupVolumeSchema, storageNameSchema } from '../operate/restore.ts';
 import { plainLine } from '../plainLine.ts';
 import { wireName } from '../wireNames.ts';
+import { confirmationPreviewSchema } from './guestConfirmation.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { retentionSummarySchema } from './jobChange.ts';
@@ -24,7 +25,12 @@ import { isReplicaAction, replicaActions } from './replicaActions.ts';
 export const requestActions = ['destroy', 'rollback', 'restore', ...replicaActions] as const;
 export type RequestAction = (typeof requestActions)[number];
 
-export const allRequestActions = [...requestActions, ...listActions, 'set_retention'] as const;
+export const allRequestActions = [
+  ...requestActions,
+  ...listActions,
+  'set_retention',
+  'confirm_guest',
+] as const;
 
 export const approvalRequestStates = [
   'pending',
@@ -146,7 +152,7 @@ export const approvalRequestSchema = lazyObject(() => ({
   id: z.number(),
   /** Not in proxbox-api: the requested action. Aggregators that omit it support only deletions. */
   action: openEnum(allRequestActions).default('destroy'),
-  subject: openEnum(['guest', 'storage', 'drill', 'job'])
+  subject: openEnum(['guest', 'storage', 'drill', 'job', 'vmid'])
     .optional()
     .describe(
       'What the request is about. Any subject but a guest is identified by `name`. Omitted by older servers.',
@@ -168,6 +174,12 @@ export const approvalRequestSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Only for `set_retention`: the preview at the time of the request.'),
+  confirmation: confirmationPreviewSchema
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Only for `confirm_guest`: its preview. Such a request has the VMID as its `name`, and 0 as its `vmid`.',
+    ),
   endpoint_id: lenientNumber,
   cluster: lenientText,
   vmid: z.number(),
@@ -234,7 +246,7 @@ export const approvalRequestQuerySchema = lazyStrictObject(() => ({
     .optional(),
   /**
    * Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. `any` selects the
-   * actions on a guest, and `all` also those on a storage, a drill or a job.
+   * actions on a guest, and `all` also those on a storage, a drill or a job, and the confirmations of guests.
    */
   action: z.enum([...allRequestActions, 'any', 'all']).optional(),
   cluster: z.string().max(63).optional(),
@@ -303,12 +315,13 @@ export const confirmedTargetSchema = lazyStrictObject(() => ({
 }));
 export type ConfirmedTarget = z.infer<typeof confirmedTargetSchema>;
 
-/** The confirmed target of a request for a guest, for volumes, for the copies of a drill, or for a job. */
+/** The confirmed target of a request for a guest, for volumes, for the copies of a drill, for a job, or for a VMID. */
 export const confirmationSchema = z.discriminatedUnion('action', [
   confirmedTargetSchema,
   lazyStrictObject(() => ({ action: z.literal('delete_volumes'), storage: storageNameSchema })),
   lazyStrictObject(() => ({ action: z.literal('delete_copies'), drill: z.string().max(63) })),
   lazyStrictObject(() => ({ action: z.literal('set_retention'), job: z.string().max(64) })),
+  lazyStrictObject(() => ({ action: z.literal('confirm_guest'), guest: z.string().max(9) })),
 ]);
 export type RequestConfirmation = z.infer<typeof confirmationSchema>;
 
@@ -371,6 +384,7 @@ export const requestPreviewSchema = approvalRequestSchema
     backup: true,
     volumes: true,
     retention: true,
+    confirmation: true,
     replicas: true,
     keep_replicas: true,
     metadata_snapshot: true,

@@ -12,6 +12,7 @@ import {
   requestPreviewSchema,
   requestRejectionSchema,
 } from './approvalRequest.ts';
+import { confirmationPreviewSchema, guestConfirmationSchema } from './guestConfirmation.ts';
 import { jobRequestSchema, retentionPreviewSchema, retentionSchema } from './jobChange.ts';
 import { permissions } from './permissions.ts';
 import { planReplySchema, planRequestSchema } from './plan.ts';
@@ -240,6 +241,45 @@ export const intentRoutes = {
     params: noParams,
     query: noQuery,
     body: jobRequestSchema,
+    oneOf: ['manage_jobs'],
+    reply: approvalRequestSchema,
+  }),
+  previewGuestConfirmation: route({
+    method: 'POST',
+    path: '/intent/guest-confirmations/preview',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Shows what follows if a guest is confirmed as the same as before; nothing is changed',
+    params: noParams,
+    query: noQuery,
+    body: guestConfirmationSchema,
+    oneOf: ['view'],
+    reply: confirmationPreviewSchema,
+  }),
+  confirmGuest: route({
+    method: 'POST',
+    path: '/intent/guest-confirmations',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Confirms that a guest is the same as before, unless that lets a backup be removed',
+    params: noParams,
+    query: noQuery,
+    body: guestConfirmationSchema,
+    oneOf: ['manage_jobs'],
+    reply: confirmationPreviewSchema,
+  }),
+  createConfirmationRequest: route({
+    method: 'POST',
+    path: '/intent/deletion-requests/guest-confirmation',
+    isPublic: false,
+    isCostly: true,
+    scope: 'filtered',
+    summary: 'Requests the confirmation of a guest whose backups can then be removed; nothing is changed yet',
+    params: noParams,
+    query: noQuery,
+    body: guestConfirmationSchema,
     oneOf: ['manage_jobs'],
     reply: approvalRequestSchema,
   }),

@@ -1,15 +1,16 @@
 /** What approval requests are about. */
 
-/** The subject of each action that is not about one guest. */
+/** The subject of each action that does not change one guest. */
 export const namedSubjects = {
   delete_volumes: 'storage',
   delete_copies: 'drill',
   set_retention: 'job',
+  confirm_guest: 'vmid',
 } as const;
 export type NamedAction = keyof typeof namedSubjects;
 export type NamedSubject = (typeof namedSubjects)[NamedAction];
 
-/** Returns whether a request's subject is identified by its `name`, and not by a VMID. */
+/** Returns whether a request's subject is identified by its `name`, and not by its `vmid`. */
 export function hasNamedSubject(action: string): action is NamedAction {
   return Object.hasOwn(namedSubjects, action);
 }
@@ -21,6 +22,8 @@ export function namedConfirmation(action: NamedAction, name: string) {
       return { action, storage: name };
     case 'set_retention':
       return { action, job: name };
+    case 'confirm_guest':
+      return { action, guest: name };
     case 'delete_copies':
       return { action, drill: name };
   }

@@ -105,6 +105,11 @@ export const lostGuestSchema = lazyObject(() => ({
   kind: lenientText.describe('`qemu` for a VM, `lxc` for a container.'),
   name: lenientText.describe('Its last name.'),
   hasKnownBackup: z.boolean().describe('Whether a backup of it was listed before the loss.'),
+  canConfirm: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if the guest that has its VMID may be this one, which a user can confirm.'),
 }));
 export type LostGuestSummary = z.infer<typeof lostGuestSchema>;
 

@@ -32,6 +32,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'ignoreWarnings',
   'retireOriginals',
   'dismissLostGuests',
+  'confirmGuest',
   'recoverFromBackups',
 ]);
 
@@ -46,6 +47,8 @@ export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionBu
   const wouldFail = ({ action, isPremature = false }: ActionButton): number =>
     Number(
       isPremature ||
+        // Only the user knows whether a guest is the same, so a script must not try that first.
+        action.kind === 'confirmGuest' ||
         (action.kind === 'operate' && findMissingPrivileges(action.operation, record).length > 0),
     );
   // During an outage, the guests may still return, and the target of a recovery is the user's choice.
@@ -126,6 +129,8 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       return { command: proxbox('recover', '--from-backups') };
     case 'dismissLostGuests':
       return { command: proxbox('dismiss-lost') };
+    case 'confirmGuest':
+      return { vmids: [vmidOf(action.id)], command: proxbox('confirm-guest', vmidOf(action.id)) };
     case 'retireOriginals':
       return { command: proxbox('retire-originals') };
     case 'ignoreMount': {

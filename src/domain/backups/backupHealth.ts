@@ -191,7 +191,11 @@ export function copyState(copy: BackupCopy): StateView {
 
 function currentCopyState(copy: BackupCopy): StateView {
   const place = placeLabel(copy);
-  const problem = backupVerdictState({ storage: place, verdict: copy.verdict ?? undefined });
+  const problem = backupVerdictState({
+    storage: place,
+    verdict: copy.verdict ?? undefined,
+    unproven: copy.unproven,
+  });
   if (problem !== null && copy.verdict !== 'unfinished') return problem;
   if (copy.lastFailure !== null) return stateView(messages.failed, 'warn', 'warning', explainFailure(copy));
   if (copy.behindSinceMs !== null) return stateView(messages.behind, 'warn', 'warning', explainLag(copy));

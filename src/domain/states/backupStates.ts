@@ -132,11 +132,18 @@ export function findUnusableJobStorage({
   return storages.find((found) => isUnusable(found) && isJobTarget(found, jobs));
 }
 
-type BackupWithVerdict = Pick<GuestBackupStorage, 'storage' | 'verdict'>;
+type BackupWithVerdict = Pick<GuestBackupStorage, 'storage' | 'verdict' | 'unproven'>;
 
 /** Returns the state of a backup that does not count, or `null` if it is usable or an older server gave no verdict. */
-export function backupVerdictState({ storage, verdict }: BackupWithVerdict): StateView | null {
+export function backupVerdictState({ storage, verdict, unproven }: BackupWithVerdict): StateView | null {
   if (verdict === undefined || verdict === 'usable') return null;
+  if (verdict === 'unknown' && unproven !== undefined) {
+    const text = joinSentences(
+      backupVerdictMessages.unprovenExplanation({ storage: plainText(storage, 80) }),
+      unproven.canConfirm ? backupVerdictMessages.unprovenNextStep() : null,
+    );
+    return stateView(backupVerdictMessages.unproven, 'unknown', 'question', text);
+  }
   const explanation = backupVerdictMessages[`${verdict}Explanation`]({ storage: plainText(storage, 80) });
   return verdict === 'unknown'
     ? stateView(backupVerdictMessages.unknown, 'unknown', 'question', explanation)

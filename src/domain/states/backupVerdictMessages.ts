@@ -17,6 +17,10 @@ export const backupVerdictMessages = defineMessages('backupVerdict', {
   noData: 'No disks',
   noDataExplanation:
     'The backup on {storage} contains only the configuration, because all disks were excluded.',
+  unproven: 'Unproven',
+  unprovenExplanation:
+    'The backup on {storage} looks like this guest, but nothing proves that it is the same one, so it does not count.',
+  unprovenNextStep: 'If it is, select Confirm Same Guest on its Backups tab, or run "proxbox confirm-guest".',
   unknown: 'Not checked',
   unknownExplanation:
     'The backup on {storage} has not been compared with the guest, because its configuration has not been read.',

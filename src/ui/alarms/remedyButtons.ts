@@ -41,6 +41,7 @@ export function prepareButtons(
       case 'drain':
         return check('drain', [action.id]);
       case 'setRetention':
+      case 'confirmGuest':
       case 'freeSpace':
         return { ...button, disabledReason: readOnlyServerReason(model, action.id) };
       case 'nodeCommand':
@@ -58,9 +59,10 @@ export function prepareButtons(
 
 /** Returns the button for the row: a remedy, preferably one that needs no further rights, or else another button. */
 export function chooseFix(list: readonly ActionButton[]): ActionButton | undefined {
-  // Ignoring a problem is never the suggested fix.
+  // Ignoring a problem is never the suggested fix, and only the user knows whether a guest is the same.
   const available = list.filter(
-    ({ disabledReason, action }) => disabledReason == null && action.kind !== 'dismissLostGuests',
+    ({ disabledReason, action }) =>
+      disabledReason == null && action.kind !== 'dismissLostGuests' && action.kind !== 'confirmGuest',
   );
   // The evidence has put first what must happen before the usual remedy can work.
   if (list.some(({ isPremature }) => isPremature)) return available.find(({ isPremature }) => !isPremature);

@@ -19,7 +19,7 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 import { backupCaveats, backupLine } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { excludedDiskKeys } from './requestVerdict.ts';
-import { volumeBlocker } from './requestVolumes.ts';
+import { confirmationDetails, volumeBlocker } from './requestVolumes.ts';
 import { testCopyMessages } from './testCopyMessages.ts';
 
 /** Checks and confirmation prompts for approving and executing a request. */
@@ -88,8 +88,10 @@ function challengeOf({ action, vmid, name, volumes }: RequestSubject, step: 'app
       expected: name ?? '',
       mismatchMessage: volumeMessages.storageMismatch(),
     };
+  // The name of a confirmation is its VMID.
+  const isNamedByVmid = action === 'confirm_guest';
   const expected = plainText(name ?? '', 80);
-  if (step === 'execute' && expected !== '')
+  if (step === 'execute' && expected !== '' && !isNamedByVmid)
     return {
       instruction: approvalViewMessages.typeNameToConfirm(),
       expected,
@@ -100,7 +102,7 @@ function challengeOf({ action, vmid, name, volumes }: RequestSubject, step: 'app
       step === 'approve'
         ? approvalViewMessages.typeVmidToApprove()
         : approvalViewMessages.typeVmidToConfirm(),
-    expected: String(vmid),
+    expected: isNamedByVmid ? expected : String(vmid),
     mismatchMessage: approvalViewMessages.vmidMismatch(),
   };
 }
@@ -153,6 +155,7 @@ const maxListedSettings = 3;
 export function lossDetails(preview: Omit<RequestPreview, 'blocker'>, serverNowMs: number): string[] {
   const { action, backup, side_effects: effects } = preview;
   if (preview.retention !== undefined) return preview.retention.notes.map((note) => plainText(note, 400));
+  if (preview.confirmation !== undefined) return confirmationDetails(preview.confirmation);
   if (hasNamedSubject(action)) return (effects ?? []).map(({ message }) => plainText(message, 400));
   const excluded = excludedDiskKeys(preview) ?? [];
   const settings = (effects ?? []).filter(({ subject }) => subject === 'setting');

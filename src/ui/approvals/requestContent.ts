@@ -41,7 +41,7 @@ import { requestedByText } from './requestConfirmations.ts';
 import { impactLines, sideEffectLines } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { verdictBanners } from './requestVerdict.ts';
-import { retentionSection, volumeBlocker, volumeSection } from './requestVolumes.ts';
+import { confirmationSection, retentionSection, volumeBlocker, volumeSection } from './requestVolumes.ts';
 
 /** The content of an approval request's page: its impact, changes to the guest, history and available actions. */
 
@@ -130,6 +130,9 @@ export function requestContent(input: RequestPageInput): PageContent {
       ...(isOpen(request) ? [{ id: 'buttons', ...buttons(decision.button, rejectButton(request)) }] : []),
       ...(request.retention
         ? [retentionSection(request.retention, isOpen(request) ? comparison : null)]
+        : []),
+      ...(request.confirmation
+        ? [confirmationSection(request.confirmation, isOpen(request) ? comparison : null)]
         : []),
       ...(request.volumes === undefined
         ? []

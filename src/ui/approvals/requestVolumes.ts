@@ -1,7 +1,9 @@
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
+import type { ConfirmationPreview } from '../../contract/intent/guestConfirmation.ts';
 import type { RetentionSummary } from '../../contract/intent/jobChange.ts';
 import type { PageBlock } from '../../contract/page.ts';
+import { confirmationRequestMessages } from '../changes/confirmationRequestMessages.ts';
 import { lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { retentionTable } from '../text/retentionText.ts';
@@ -72,6 +74,24 @@ export function retentionSection(summary: RetentionSummary, comparison: Comparis
     comparison && text(checkText(comparison)),
     retentionTable(summary),
     ...summary.notes.map((note) => text(plainText(note, 400))),
+  );
+}
+
+/** Returns what a confirmation states. Its first note is the request's warning. */
+export function confirmationDetails({ notes }: ConfirmationPreview): string[] {
+  return notes.slice(1).map((note) => plainText(note, 400));
+}
+
+/** Returns the preview of a request to confirm a guest, like {@link volumeSection}. */
+export function confirmationSection(
+  preview: ConfirmationPreview,
+  comparison: ComparisonResult | null,
+): PageBlock {
+  return section(
+    'confirmation',
+    confirmationRequestMessages.name(),
+    ...confirmationDetails(preview).map((note) => text(note)),
+    comparison && text(checkText(comparison)),
   );
 }
 

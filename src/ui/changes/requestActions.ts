@@ -5,6 +5,7 @@ import { retentionLoss } from '../text/retentionText.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { volumeLossWarning } from '../text/volumeText.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
+import { confirmationRequestMessages } from './confirmationRequestMessages.ts';
 import { deleteCopiesMessages } from './deleteCopiesMessages.ts';
 import { deleteVolumesMessages } from './deleteVolumesMessages.ts';
 import { destroyRequestMessages } from './destroyRequestMessages.ts';
@@ -32,6 +33,7 @@ const messagesByAction: Readonly<Record<ApprovalRequest['action'], RequestAction
   delete_volumes: deleteVolumesMessages,
   delete_copies: deleteCopiesMessages,
   set_retention: retentionRequestMessages,
+  confirm_guest: confirmationRequestMessages,
   unknown: unknownRequestMessages,
 };
 
@@ -84,6 +86,8 @@ export function dataLossWarning(
       return volumeMessages.copiesLoss({ count: request.volumes?.length ?? 0 });
     case 'set_retention':
       return request.retention ? retentionLoss(request.retention) : requestStateMessages.unknownLoss();
+    case 'confirm_guest':
+      return plainText(request.confirmation?.notes[0] ?? requestStateMessages.unknownLoss(), 400);
     case 'unknown':
       return requestStateMessages.unknownLoss();
   }

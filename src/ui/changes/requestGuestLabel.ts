@@ -7,7 +7,7 @@ import { formatGuestLabel } from './planText.ts';
 
 /** Formats the guest or storage of an approval request: "VM 105 (db-01) on prod". */
 export function requestGuestLabel(request: RequestSubject): string {
-  const guest = formatGuestLabel(request);
+  const guest = formatGuestLabel(request.confirmation ?? request);
   return request.cluster === null
     ? guest
     : changeTextMessages.guestOnCluster({ guest, cluster: plainText(request.cluster, 60) });

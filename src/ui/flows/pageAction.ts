@@ -11,6 +11,7 @@ import { requestAccess } from './access/obtainAccess.ts';
 import { copyReport } from './alarms/copyReport.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
 import { showAlarmDelivery } from './alarms/showAlarmDelivery.ts';
+import { confirmGuest } from './approvals/confirmGuest.ts';
 import { deleteBackup } from './approvals/deleteBackups.ts';
 import { freeSpace } from './approvals/freeSpace.ts';
 import { undoSetting } from './drafts/undoSetting.ts';
@@ -128,6 +129,9 @@ export async function runPageAction(
       return;
     case 'setRetention':
       await context.host.form({ kind: 'retention', subject: `${action.id}/${action.job}` });
+      return;
+    case 'confirmGuest':
+      await confirmGuest(context, action.id);
       return;
     case 'deleteBackup':
       await deleteBackup(context, action.id, action.volume);

@@ -4,6 +4,8 @@ import type { ActionButton } from '../../contract/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupJobState, guestBackupState, hasCorruptBackup } from '../../domain/states/backupStates.ts';
+import { backupVerdictMessages } from '../../domain/states/backupVerdictMessages.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { type BackupRemedy, backupRemedies, failedBackupRemedy } from '../text/backupRemedies.ts';
 import type { GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
@@ -58,6 +60,14 @@ export function backupAdvice(
     return { cause, ...backupRemedies.noBackup, taskLog: null };
   if (entry.record.backups?.jobs?.some((job) => job.isOverrunning && job.missedVmids.includes(guest.vmid)))
     return { cause: backupStateMessages.overrun(), ...backupRemedies.overrun, taskLog: null };
+  const unproven = coverage?.storages.find((found) => found.unproven?.canConfirm);
+  if (result.backup?.state === 'unknown' && unproven !== undefined)
+    return {
+      cause: backupVerdictMessages.unprovenExplanation({ storage: nameText(unproven.storage) }),
+      nextStep: backupVerdictMessages.unprovenNextStep(),
+      needsBackup: false,
+      taskLog: null,
+    };
   const hasNoBackup =
     result.backup?.state === 'none' || (backups?.hasAllBackups === true && backups.backups?.length === 0);
   const advice = jobAdvice(coverage?.state) ?? (hasNoBackup ? missingBackupAdvice(coverage?.state) : null);

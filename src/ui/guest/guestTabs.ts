@@ -3,6 +3,7 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Block, Line, ListBlock, PageBlock, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
+import { confirmGuestMessages } from '../../domain/alarms/rules/confirmGuestMessages.ts';
 import { backupVerdictState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { editButton, editLink } from '../drafts/editActions.ts';
@@ -194,6 +195,9 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
             writeActionButton(actions, 'testRestore', messages.testRestore()),
           ]),
       ...buttonsFor(actions, 'add_to_backup_job', 'create_backup_job'),
+      ...(rows.some(({ unproven }) => unproven?.canConfirm)
+        ? [{ label: confirmGuestMessages.button(), action: { kind: 'confirmGuest', id: page.id } } as const]
+        : []),
       ...buttonsFor(actions, 'replicate').map((button) => actions?.orAsRoot?.(button) ?? button),
     ]),
     columns('facts', {
@@ -213,12 +217,16 @@ export function backupsTab(page: GuestPageModel, actions: GuestActions | null): 
         { title: messages.actionsColumn() },
       ],
       rows: rows.map(
-        ({ takenAtSeconds, storage, sizeBytes, verification, verdict, volume, hasFormerVmid }) => ({
+        ({ takenAtSeconds, storage, sizeBytes, verification, verdict, unproven, volume, hasFormerVmid }) => ({
           cells: [
             timeCell(takenAtSeconds),
             nameText(storage),
             sizeBytes === null ? commonMessages.unknown() : formatBytes(sizeBytes),
-            [{ state: backupVerdictState({ storage, verdict }) ?? verificationState(verification) }],
+            [
+              {
+                state: backupVerdictState({ storage, verdict, unproven }) ?? verificationState(verification),
+              },
+            ],
             actions?.readOnlyReason != null
               ? ''
               : [

@@ -14,6 +14,8 @@ export const actionLabelMessages = defineMessages('actionLabel', {
   reloadConfig: 'Reload configuration',
   deletion: 'deletion',
   retention: 'retention of a backup job',
+  confirmation: 'confirmation of a guest',
+  confirmGuest: 'Confirm same guest',
   volumeDeletion: 'deletion of volumes',
   replicaDeletion: 'replica deletion',
   rollback: 'rollback',

@@ -109,6 +109,7 @@ const actionLabels: Readonly<Record<string, () => string>> = {
   operate: labels.operate,
   console_open: labels.console,
   upload: labels.upload,
+  guest_confirm: labels.confirmGuest,
   alarm_acknowledge: labels.acknowledge,
   alarm_acknowledgement_end: labels.endAcknowledgement,
   settings_change: labels.changeSettings,
@@ -131,6 +132,7 @@ function actionLabel(action: string): string {
   if (format !== undefined && (subject === 'deletion' || subject === 'rollback' || subject === 'restore'))
     return format({ action: labels[subject]() });
   if (format !== undefined && subject === 'set_retention') return format({ action: labels.retention() });
+  if (format !== undefined && subject === 'confirm_guest') return format({ action: labels.confirmation() });
   if (format !== undefined && subject === 'delete_copies') return format({ action: labels.deletion() });
   if (format !== undefined && isReplicaAction(subject)) return format({ action: labels.replicaDeletion() });
   if (format !== undefined && subject === 'delete_volumes')

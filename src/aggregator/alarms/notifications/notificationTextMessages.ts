@@ -53,6 +53,9 @@ export const notificationTextMessages = defineMessages('notificationText', {
   stillRecovering: 'Still recovering: {alarms}. You will be notified if the problem persists.',
 
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
+  confirmationWaiting:
+    'Request {id} to confirm that guest {vmid} is the same as before is waiting for approval',
+  confirmationRequest: 'Request {id} to confirm that guest {vmid} is the same as before',
   retentionWaiting: 'Request {id} to let the job {job} remove backups is waiting for approval',
   retentionRequest: 'Request {id} to let the job {job} remove backups',
   volumesWaiting: 'Request {id} to delete volumes of storage {storage} is waiting for approval',

@@ -39,6 +39,7 @@ export function toWireApprovalRequest(
       ? { subject: 'guest', kind: record.kind }
       : { subject: record.kind, kind: 'unknown' }),
     ...(record.kind === 'job' && { node: null, retention: record.job?.summary }),
+    ...(record.kind === 'vmid' && { node: null, confirmation: record.confirmation?.preview }),
     ...(record.volumes && { volumes: [...record.volumes] }),
     ...pick(record, 'requested_by', 'reason', 'authorizer', 'reject_reason', 'executed_by'),
     ...pick(record, 'run_uuid', 'executor_run_uuid', 'upid', 'error', 'outcome', 'warning'),

@@ -26,6 +26,7 @@ import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canApprove, canReject } from './approvalRules.ts';
 import { type ApprovedState, serializeApprovedState } from './approvedState.ts';
+import { GuestConfirmations } from './confirmations/guestConfirmations.ts';
 import { createRequest, type NewApprovalRequest } from './createRequest.ts';
 import { createCopiesRequest, createVolumeRequest, type DrillCopies } from './createVolumeRequest.ts';
 import { approvalFingerprint } from './guestSnapshot.ts';
@@ -66,6 +67,7 @@ export class ApprovalService {
   readonly guests: LiveGuests;
   readonly pendingTags: PendingTagManager;
   readonly jobs: JobRequests;
+  readonly confirmations: GuestConfirmations;
   readonly expiry: RequestExpiry;
 
   constructor(options: ApprovalServiceOptions) {
@@ -73,6 +75,7 @@ export class ApprovalService {
     this.guests = new LiveGuests(options.store, options.clock, options.preview);
     this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
     this.jobs = new JobRequests(options);
+    this.confirmations = new GuestConfirmations(options);
     this.expiry = new RequestExpiry({ ...options, pendingTags: this.pendingTags });
   }
 
@@ -171,6 +174,7 @@ export class ApprovalService {
     const { clock, journal } = this.#options;
     if (!isGuestRequest(record)) {
       if (record.kind === 'job') await this.jobs.requireUnchanged(record, cluster);
+      else if (record.kind === 'vmid') await this.confirmations.requireUnchanged(record, cluster);
       else await requireDeletableVolume(record, cluster, clock.now());
       // The request itself has the fingerprints.
       return { fingerprint: '', activity: null };
@@ -239,6 +243,7 @@ export class ApprovalService {
     const record = await this.find(id);
     const cluster = this.clusterOf(record);
     if (record.kind === 'job') return this.jobs.compare(record, cluster);
+    if (record.kind === 'vmid') return this.confirmations.compare(record, cluster);
     return isGuestRequest(record)
       ? this.guests.compare(record, cluster)
       : compareVolumes(record, cluster, this.#options.clock.now());
@@ -314,6 +319,7 @@ export class ApprovalService {
         ...journalFields(record.target),
         ...(record.volumes && { volumes: record.volumes.map(({ volume }) => volume) }),
         ...(record.kind === 'job' && { change: record.job?.change }),
+        ...(record.kind === 'vmid' && { notes: record.confirmation?.preview.notes }),
         node: record.node,
         requested_by: record.requested_by,
         ...details,

@@ -22,6 +22,7 @@ import type { ApprovalService, JournalActor } from './approvalService.ts';
 import { withWindowAdvice } from './approvalWindow.ts';
 import type { ApproverCheck } from './approverCheck.ts';
 import { sendLeaseMs } from './claimedRequest.ts';
+import { confirmationExecution } from './confirmationExecution.ts';
 import { isTemporary } from './finalCheck.ts';
 import { guestExecution } from './guestExecution.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
@@ -348,6 +349,7 @@ export class RequestExecutor {
       requireAuthority: () => this.#requireAuthority(record, cluster),
     };
     if (record.kind === 'job') return jobExecution(record, cluster, options);
+    if (record.kind === 'vmid') return confirmationExecution(record, cluster, options);
     return isGuestRequest(record)
       ? guestExecution(record, cluster, options)
       : volumeExecution(record, cluster, options);

@@ -13,6 +13,7 @@ import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { confirmationMessages } from './confirmations/confirmationMessages.ts';
 import { jobRequestMessages } from './jobs/jobRequestMessages.ts';
 import { copyRequestMessages, volumeRequestMessages } from './volumes/volumeRequestMessages.ts';
 
@@ -73,13 +74,14 @@ export function requireTarget(record: AnyRequestRecord, target: RequestConfirmat
 }
 
 function keyOf(target: RequestConfirmation): string {
-  const fields = ['action', 'storage', 'drill', 'job', 'vmid', 'node', 'kind', 'snapshot', 'backup'];
+  const fields = ['action', 'storage', 'drill', 'job', 'guest', 'vmid', 'node', 'kind', 'snapshot', 'backup'];
   return JSON.stringify({ ...target, action: target.action ?? 'destroy' }, fields);
 }
 
 function describeTarget(target: RequestConfirmation): string {
   if (target.action === 'delete_volumes') return volumeRequestMessages.target(target);
   if (target.action === 'set_retention') return jobRequestMessages.target(target);
+  if (target.action === 'confirm_guest') return confirmationMessages.target(target);
   if (target.action === 'delete_copies') return copyRequestMessages.target(target);
   const { action = 'destroy', snapshot, backup, kind, vmid, node } = target;
   const guest = { guest: guestLabel({ kind, vmid }), node };

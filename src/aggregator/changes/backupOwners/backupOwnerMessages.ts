@@ -8,7 +8,8 @@ export const backupOwnerMessages = defineMessages('backupOwner', {
   backupUnreadable:
     'It or a later backup of its VMID cannot be read, so its guest is unknown. Check the storage, and that the token has VM.Backup.',
   guestNotDeleted: 'It may belong to {guest}, which was not deleted.',
-  mayBeSameGuest: 'It looks like a backup of {guest}, but nothing proves that this is the same guest.',
+  mayBeSameGuest:
+    'It looks like a backup of {guest}, but nothing proves that this is the same guest. If it is, confirm that with "proxbox confirm-guest {vmid}".',
   ownerUnknown:
     'Its guest may have been restored elsewhere. If that is not the case, try again when all monitored guests can be read.',
 });

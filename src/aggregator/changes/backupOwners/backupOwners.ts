@@ -12,6 +12,7 @@ import type { SeriesIndex } from '../../collect/backups/seriesIndex.ts';
 import { findSeries } from '../../collect/backups/seriesIndex.ts';
 import { isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
 import { isDeletedGuest, type Relation, relateGuests } from '../../collect/vmids/relateGuests.ts';
+import { canBeConfirmed } from '../../collect/vmids/userProofs.ts';
 import {
   deletionAfter,
   isUnbrokenSince,
@@ -346,8 +347,11 @@ export class BackupOwners {
     const isUnproven =
       holder?.kind === kind &&
       (await this.relate({ ...backup, knownIdentity: identity }, holder)) === 'unproven';
-    if (isUnproven) return messages.mayBeSameGuest.message({ guest: guestLabel(holder) });
     const tasks = await this.readTasks();
+    if (isUnproven)
+      return canBeConfirmed(tasks.timelines.of(vmid))
+        ? messages.mayBeSameGuest.message({ guest: guestLabel(holder), vmid })
+        : describeClaim({ ...holder, isOwn: true });
     return this.#findSuccessor(
       { vmid, kind, identity, backedUpAtSeconds: ctime, tasks, skipsDismissed },
       storageOfVolume(volid),

@@ -58,6 +58,7 @@ function titleOf(
   if (action === 'delete_volumes') return messages[`volumes${form}`]({ id, storage: name ?? '' });
   if (action === 'delete_copies') return messages[`copies${form}`]({ id });
   if (action === 'set_retention') return messages[`retention${form}`]({ id, job: name ?? '' });
+  if (action === 'confirm_guest') return messages[`confirmation${form}`]({ id, vmid: name ?? '' });
   const guest = guestLabel({ vmid, name, kind: kind === 'lxc' ? 'lxc' : 'qemu' });
   return messages[`${isReplicaAction(action) ? 'replica' : action}${form}`]({ id, guest });
 }

@@ -4,6 +4,7 @@ import type { ExposedBackups } from '../../../contract/model/storage/exposedBack
 import { keepAll } from '../../../contract/operate/retention.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { Ownership } from '../../collect/backups/ownership.ts';
+import { canBeConfirmed } from '../../collect/vmids/userProofs.ts';
 import type { BackupOwners } from '../backupOwners/backupOwners.ts';
 import { readRetention } from '../guards/backups/jobRetention.ts';
 import { listEndangered } from '../guards/backups/listEndangered.ts';
@@ -49,7 +50,9 @@ export async function readExposure(
       known.exposed.some((row) => row.vmid === vmid && row.storage === storage)
     )
       return null;
-    for (const [name, own] of groupBy(backups, (backup) => backup.name)) {
+    const canConfirm = canBeConfirmed((await owners.readTasks()).timelines.of(vmid));
+    for (const own of groupBy(backups, ({ name, isUnproven }) => `${isUnproven} ${name}`).values()) {
+      const { name = null, isUnproven } = own[0] ?? {};
       const isLost = own.some((backup) => backup.isLost);
       exposed.push({
         vmid,
@@ -60,6 +63,7 @@ export async function readExposure(
         count: own.length,
         isLost,
         isJobPruning,
+        ...(isUnproven && { unproven: { canConfirm } }),
       });
     }
   }

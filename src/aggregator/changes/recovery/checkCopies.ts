@@ -1,5 +1,7 @@
 import { groupBy } from '../../../base/groupBy.ts';
+import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
+import { confirmGuestMessages } from '../../../domain/alarms/rules/confirmGuestMessages.ts';
 import { bootOffCommand } from '../../../domain/backups/guestCommands.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { deletionAfter, periodAt, restoreOf } from '../../collect/vmids/vmidTimeline.ts';
@@ -68,8 +70,12 @@ export async function checkCopies(
   if (state.hasNamesake && !draft.existing?.isRunning) {
     draft.start &&= guest.choices.start === true;
     addFindings(draft, {
-      ...warning('may_be_replaced', messages.namesake({ vmid }), 'start'),
-      doubt: doubtLabels.namesake(),
+      ...warning(
+        'may_be_replaced',
+        (state.isUnproven ? messages.mayBeBack : messages.namesake)({ vmid }),
+        'start',
+      ),
+      doubt: state.isUnproven ? doubtLabels.mayBeBack() : doubtLabels.namesake(),
     });
   }
   const wasViable = isViable(draft);
@@ -117,16 +123,23 @@ function applyReplacement(
   { choices }: PlanContext,
   draft: GuestDraft,
   address: CopyAddress,
-  { replacement }: CopyState,
+  { replacement, isUnproven }: CopyState,
 ): void {
   if (replacement === undefined || draft.existing?.isRunning) return;
   draft.start &&= draft.guest.choices.start === true;
+  const canConfirm = isUnproven && address.cluster === choices.source && address.vmid === draft.guest.vmid;
   const text =
     address.cluster === choices.target
-      ? messages.macReused({ guest: guestLabel(address) })
-      : messages.macReusedElsewhere();
+      ? joinSentences(
+          (isUnproven ? messages.mayBeSameGuest : messages.macReused)({ guest: guestLabel(address) }),
+          canConfirm ? confirmGuestMessages.advice(address) : null,
+        )
+      : (isUnproven ? messages.mayBeSameGuestElsewhere : messages.macReusedElsewhere)();
   const report = draft.start && replacement === 'running' ? blocked : warning;
-  addFindings(draft, { ...report('may_be_replaced', text, 'start'), doubt: doubtLabels.macReused() });
+  addFindings(draft, {
+    ...report('may_be_replaced', text, 'start'),
+    doubt: isUnproven ? doubtLabels.mayBeBack() : doubtLabels.macReused(),
+  });
 }
 
 /** Gives the guests of each lost node one command that keeps their originals off. */

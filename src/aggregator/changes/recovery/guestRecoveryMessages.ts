@@ -133,6 +133,12 @@ export const guestRecoveryMessages = defineMessages('guestRecovery', {
     "{guest} is a new guest with this guest's MAC address. Shut it down or change its address before you start this one.",
   macReusedElsewhere:
     "A new guest on another cluster has this guest's MAC address. Shut it down or change its address before you start this one.",
+  mayBeSameGuest:
+    "{guest} has this guest's MAC address, and may be this guest with its own disks, which can be newer than the backup. If it is another guest, shut it down or change its address before you start this one.",
+  mayBeSameGuestElsewhere:
+    "A guest on another cluster has this guest's MAC address, and may be this guest. Shut it down or change its address before you start this one.",
+  mayBeBack:
+    'The guest with VMID {vmid} has the same name, and may be this guest with its own disks. This one starts only if you choose to start it.',
   namesake:
     'The new guest with VMID {vmid} has the same name, and may use the same IP address. This one starts only if you choose to start it.',
   originUnknown:
@@ -259,4 +265,5 @@ export const doubtLabels = defineMessages('recoveryDoubt', {
   superseded: 'older copy of {vmid}',
   macReused: 'MAC address in use',
   namesake: 'replaced by a new guest?',
+  mayBeBack: 'already back?',
 });

@@ -52,6 +52,7 @@ export function judgePlace(
       datastore,
       namespace,
       verdict: (newest ?? backups[0])?.verdict ?? null,
+      ...(newest?.unproven && { unproven: newest.unproven }),
       newestMs: timeOf(newest),
       usableMs: timeOf(usable[0]),
       backup: source === undefined ? null : backupNameOf(source.volume.volid),

@@ -63,7 +63,7 @@ function summarizePlaces(
   places: readonly JudgedPlace[],
 ): GuestBackupStorage {
   const copies = places.map(({ copy }) => copy).sort((a, b) => (b.newestMs ?? 0) - (a.newestMs ?? 0));
-  const { verdict = null, verification = null, newestMs = null } = copies[0] ?? {};
+  const { verdict = null, verification = null, newestMs = null, unproven } = copies[0] ?? {};
   const current = copies.filter(({ staleReason }) => staleReason === null);
   return {
     ...state,
@@ -73,5 +73,6 @@ function summarizePlaces(
     lastSuccessMs: newestMs,
     verification: verification === 'inherited' ? 'notVerified' : verification,
     ...(verdict !== null && { verdict }),
+    ...(unproven && { unproven }),
   };
 }

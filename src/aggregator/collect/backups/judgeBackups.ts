@@ -2,7 +2,7 @@ import { groupBy } from '../../../base/groupBy.ts';
 import type { GuestDisk } from '../../../base/guestDisk.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { compareNatural } from '../../../base/text.ts';
-import type { BackupVerdict } from '../../../contract/model/storage/backupAvailability.ts';
+import type { BackupVerdict, Unproven } from '../../../contract/model/storage/backupAvailability.ts';
 import type { BackupDisk } from '../../../contract/model/storage/backupCopy.ts';
 import { isSavedDisk } from '../../../domain/backups/backupDisks.ts';
 import { parsePbsUpid } from '../../../pbs/pbsUpid.ts';
@@ -12,6 +12,7 @@ import type { PveVolume } from '../../../pve/storageRecords.ts';
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import { shortKey } from '../storage/storageSites.ts';
 import { type IdChange, type PastGuest, type Relation, relateGuests } from '../vmids/relateGuests.ts';
+import { canBeConfirmed } from '../vmids/userProofs.ts';
 import { periodAt, type VmidTimeline } from '../vmids/vmidTimeline.ts';
 import type { BackupListing, ListedBackup } from './backupListing.ts';
 import { backupKindOf } from './backupListing.ts';
@@ -65,8 +66,8 @@ export interface JudgedBackup {
   readonly volume: ListedBackup;
   readonly storage: string;
   readonly verdict: BackupVerdict;
-  /** Whether its verdict is `unknown` because nothing proves that it is of this guest. */
-  readonly isUnproven: boolean;
+  /** Set if its verdict is `unknown` because nothing proves that it is of this guest. */
+  readonly unproven?: Unproven;
   /** The disks that it contains; `null` if they are not known. */
   readonly disks: readonly BackupDisk[] | null;
   /** The guest's volumes that were created after it, whatever their names. */
@@ -141,7 +142,9 @@ export function judgeBackups(listing: BackupListing, evidence: BackupEvidence): 
       volume,
       storage: listing.storage,
       verdict,
-      isUnproven: relation === 'unproven' && verdict === 'unknown',
+      ...(relation === 'unproven' &&
+        verdict === 'unknown' &&
+        evidence.timeline && { unproven: { canConfirm: canBeConfirmed(evidence.timeline) } }),
       disks,
       newerVolumes,
       missingDisks: findMissingDisks(evidence.subject, disks, newerVolumes),

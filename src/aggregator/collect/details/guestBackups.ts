@@ -54,13 +54,14 @@ export async function readGuestBackups(
     .filter(({ volumes }) => volumes.length > 0);
   const judged = own && (await judge([...own, ...moved]));
   const guestBackups = judged
-    ?.map(({ storage, volume, verdict }) => ({
+    ?.map(({ storage, volume, verdict, unproven }) => ({
       storage,
       volume: volume.volid,
       takenAtSeconds: volume.ctime,
       sizeBytes: volume.size,
       verification: volume.verification?.state ?? null,
       verdict,
+      ...(unproven && { unproven }),
       ...(findSeries(former, volume) && { hasFormerVmid: true }),
     }))
     .sort((a, b) => (b.takenAtSeconds ?? 0) - (a.takenAtSeconds ?? 0));

@@ -8,6 +8,7 @@ import type { BackupReader } from '../backups/backupReader.ts';
 import type { GuestInstance } from '../backups/ownership.ts';
 import { relateRow, wasRemoved } from '../backups/vanishedGuests.ts';
 import { explainMissingGuest } from '../inventory/explainAbsence.ts';
+import { canBeConfirmed } from '../vmids/userProofs.ts';
 import { periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 
 /** What decides whether the vanished guests of a cluster are lost. */
@@ -52,6 +53,18 @@ export async function judgeLoss(
     if (isSuccessor(row, { vmid, identity }, reader)) return null;
   }
   return (await isBack(row, evidence)) ? 'closed' : 'confirmed';
+}
+
+/** Whether the guest that has a lost guest's VMID may be that guest, which only a user can confirm. */
+export async function mayBeBack(
+  row: VanishedGuest,
+  { reader, candidatesFor, identityOf }: LossEvidence,
+): Promise<boolean> {
+  const { vmid } = row;
+  const holder = candidatesFor(row).find((guest) => guest.vmid === vmid && guest.kind === row.kind);
+  if (holder === undefined || !canBeConfirmed(reader.vmids.timelineOf(vmid))) return false;
+  const identity = await identityOf(holder);
+  return identity !== null && relateRow(reader, row, { vmid, identity }) === 'unproven';
 }
 
 async function isBack(

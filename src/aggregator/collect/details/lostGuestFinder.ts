@@ -19,7 +19,7 @@ import { attempts, isBeingCreated } from '../tasks/lifecycleTasks.ts';
 import { isOriginalIn } from '../vmids/recoveredGuests.ts';
 import { relateGuests } from '../vmids/relateGuests.ts';
 import { periodAt, restoreOf, toNodeSeconds } from '../vmids/vmidTimeline.ts';
-import { judgeLoss, type LossEvidence } from './judgeLoss.ts';
+import { judgeLoss, type LossEvidence, mayBeBack } from './judgeLoss.ts';
 import { type KnownBackupSources, updateKnownBackups } from './knownBackups.ts';
 
 const storeTimeoutMs = 1_000;
@@ -87,16 +87,17 @@ export class LostGuestFinder {
       await inventory.setLosses(key, changes);
       ({ guests } = await inventory.loadVanished(key));
     }
+    const lost: LossResult['lost'] = [];
+    for (const row of guests.filter(({ loss }) => loss === 'confirmed'))
+      lost.push({
+        vmid: row.vmid,
+        kind: row.kind ?? null,
+        name: ownName(row),
+        hasKnownBackup: hasKnownBackup(row),
+        ...((await mayBeBack(row, evidence)) && { canConfirm: true }),
+      });
     return {
-      lost: guests
-        .filter(({ loss }) => loss === 'confirmed')
-        .map((row) => ({
-          vmid: row.vmid,
-          kind: row.kind ?? null,
-          name: ownName(row),
-          hasKnownBackup: hasKnownBackup(row),
-        }))
-        .sort((a, b) => a.vmid - b.vmid),
+      lost: lost.sort((a, b) => a.vmid - b.vmid),
       hasSuspects: guests.some(({ loss }) => loss === 'suspected'),
     };
   }

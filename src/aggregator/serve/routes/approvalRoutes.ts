@@ -133,6 +133,28 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
   );
 
   registrar.route(
+    intentRoutes.previewGuestConfirmation,
+    translateErrors(
+      async ({ body }, request) =>
+        (await intent.approvals.confirmations.plan(clusterOf(body, request), body)).preview,
+    ),
+  );
+
+  registrar.route(
+    intentRoutes.confirmGuest,
+    translateErrors(async ({ body }, request) =>
+      intent.approvals.confirmations.confirm(...clusterAndActor(body, request), body),
+    ),
+  );
+
+  registrar.route(
+    intentRoutes.createConfirmationRequest,
+    translateErrors(async ({ body }, request) =>
+      toWire(await intent.approvals.confirmations.create(...clusterAndActor(body, request), body), request),
+    ),
+  );
+
+  registrar.route(
     intentRoutes.approvalRequest,
     translateErrors(async ({ params }, request) => {
       return toWire(await findRequest(params.id, request), request);

@@ -18,6 +18,7 @@ import type {
   RequestHistoryRow,
   StoreSchema,
 } from '../database/schema.ts';
+import { type RequestedConfirmation, requestedConfirmationSchema } from '../records/requestedConfirmation.ts';
 import type { RequestedJobChange } from '../records/requestedJobChange.ts';
 import { requestedJobChangeSchema } from '../records/requestedJobChange.ts';
 import { storeMessages } from '../storeMessages.ts';
@@ -58,8 +59,20 @@ interface JobFields {
   readonly job: RequestedJobChange | null;
 }
 
+interface ConfirmationFields {
+  readonly action: 'confirm_guest';
+  readonly kind: 'vmid';
+  /** The VMID. Such a request changes no guest, so it does not keep the guest from having another one. */
+  readonly name: string;
+  readonly snapshot: null;
+  readonly target: null;
+  readonly volumes?: undefined;
+  /** `null` if it cannot be read. */
+  readonly confirmation: RequestedConfirmation | null;
+}
+
 /** The subject of a request that is not about one guest. */
-export type NamedFields = ListFields | JobFields;
+export type NamedFields = ListFields | JobFields | ConfirmationFields;
 
 type SubjectColumn = 'action' | 'kind' | 'snapshot_json' | 'target_json' | 'volumes_json';
 type CommonFields = Omit<ApprovalRequestRow, SubjectColumn>;
@@ -73,7 +86,14 @@ export type VolumeRequestRecord = CommonFields & ListFields;
 /** A stored request to change a backup job. */
 export type JobRequestRecord = CommonFields & JobFields;
 
-export type AnyRequestRecord = ApprovalRequestRecord | VolumeRequestRecord | JobRequestRecord;
+/** A stored request to confirm that a guest is the same as before. */
+export type ConfirmationRequestRecord = CommonFields & ConfirmationFields;
+
+export type AnyRequestRecord =
+  | ApprovalRequestRecord
+  | VolumeRequestRecord
+  | JobRequestRecord
+  | ConfirmationRequestRecord;
 
 /** A new request. Omitted fields are `null`. */
 export type NewRequestRecord<Subject = GuestFields> = Omit<Insertable<ApprovalRequestsTable>, SubjectColumn> &
@@ -84,7 +104,9 @@ type RecordLike<Request> = Request extends { readonly kind: ListFields['kind'] }
   ? VolumeRequestRecord
   : Request extends { readonly kind: 'job' }
     ? JobRequestRecord
-    : ApprovalRequestRecord;
+    : Request extends { readonly kind: 'vmid' }
+      ? ConfirmationRequestRecord
+      : ApprovalRequestRecord;
 
 /** Returns the subject of a request as the audit journal names it, such as `qemu/105` or `storage/local`. */
 export function journalTarget({
@@ -204,9 +226,11 @@ export function approvalRequestRepository(db: Kysely<StoreSchema>, scrub: (text:
         target,
         volumes,
         job,
+        confirmation,
         ...fields
-      }: NewRequestRecord<GuestFields | NamedFields> & Partial<Pick<JobFields, 'job'>> = request;
-      const parameters = job ?? target;
+      }: NewRequestRecord<GuestFields | NamedFields> &
+        Partial<Pick<JobFields, 'job'> & Pick<ConfirmationFields, 'confirmation'>> = request;
+      const parameters = job ?? confirmation ?? target;
       const target_json = parameters === null ? null : JSON.stringify(parameters);
       const columns = {
         ...fields,
@@ -360,6 +384,10 @@ function toRecord({
   if (action === 'set_retention') {
     const job = requestedJobChangeSchema.safeParse(parseJson(target_json)).data ?? null;
     return { ...row, action, kind: 'job', name: row.name ?? '', snapshot: null, target: null, job };
+  }
+  if (action === 'confirm_guest') {
+    const confirmation = requestedConfirmationSchema.safeParse(parseJson(target_json)).data ?? null;
+    return { ...row, action, kind: 'vmid', name: row.name ?? '', snapshot: null, target: null, confirmation };
   }
   if (isListAction(action) || kind === 'storage')
     return {

@@ -3,7 +3,7 @@ import { lazyObject } from '../../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
-import { backupVerdictSchema } from '../storage/backupAvailability.ts';
+import { backupVerdictSchema, unprovenSchema } from '../storage/backupAvailability.ts';
 import { guestCoverageSchema } from '../storage/backupCoverage.ts';
 import { delayedReplicationSchema, replicaSchema } from '../storage/replication.ts';
 
@@ -32,6 +32,7 @@ export const guestBackupSchema = lazyObject(() => ({
   verification: lenientText,
   /** Omitted by older servers. */
   verdict: backupVerdictSchema.optional(),
+  unproven: unprovenSchema,
   hasFormerVmid: z
     .boolean()
     .optional()

@@ -77,3 +77,11 @@ export const backupVerdictSchema = openEnum([
   '`usable` includes backups that were never verified. `doubtful`: it may share damaged data with another backup. `noData`: it contains none of the disks.',
 );
 export type BackupVerdict = z.infer<typeof backupVerdictSchema>;
+
+/** Marks backups that look like a guest's, although nothing proves that it is the same guest. */
+export const unprovenSchema = z
+  .object({ canConfirm: z.boolean().describe('Whether a user can confirm the guest.') })
+  .optional()
+  .catch(undefined)
+  .describe('Set if nothing proves or rules out that the guest in the backup is the one that has its VMID.');
+export type Unproven = z.infer<typeof unprovenSchema>;

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
-import { backupVerdictSchema } from './backupAvailability.ts';
+import { backupVerdictSchema, unprovenSchema } from './backupAvailability.ts';
 
 /** Where backups are kept, and in what condition. Times are epoch milliseconds. */
 
@@ -22,6 +22,7 @@ export const backupCopySchema = lazyObject(() => ({
     .describe(
       'The verdict on the newest finished backup, or else on the newest entry. `null` if there is none.',
     ),
+  unproven: unprovenSchema,
   newestMs: lenientNumber.describe('The time of the newest finished backup.'),
   usableMs: lenientNumber.describe('The time of the newest usable backup.'),
   backup: lenientText.describe(

@@ -2,7 +2,12 @@ import * as z from 'zod';
 import { lazyObject } from '../../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
 import { guestProfileSchema, guestSetupSchema } from '../guests/guestProfile.ts';
-import { backupAvailabilitySchema, backupHealthSchema, backupVerdictSchema } from './backupAvailability.ts';
+import {
+  backupAvailabilitySchema,
+  backupHealthSchema,
+  backupVerdictSchema,
+  unprovenSchema,
+} from './backupAvailability.ts';
 import { backupCopySchema, storageSiteSchema } from './backupCopy.ts';
 import { backupJobSchema, backupJobStateSchema } from './backupStatus.ts';
 import { restoreTestSchema } from './restoreTest.ts';
@@ -39,6 +44,7 @@ export const guestBackupStorageSchema = lazyObject(() => ({
   usableCount: z.number().optional().catch(undefined),
   /** The verdict on the guest's newest finished backup, or else on the newest entry. Omitted by older servers. */
   verdict: backupVerdictSchema.optional(),
+  unproven: unprovenSchema,
   /** Proxmox Backup Server's verification of the newest backup. `null` unless such a backup is listed. */
   verification: openEnum(['ok', 'failed', 'notVerified']).nullable().default(null),
 }));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { unprovenSchema } from './backupAvailability.ts';
 
 /** Another guest's backups that will be pruned, because a job backs up the guest that has their VMID now. */
 export const exposedBackupsSchema = z.object({
@@ -10,5 +11,6 @@ export const exposedBackupsSchema = z.object({
   count: z.number().describe('How many of the backups are not protected.'),
   isLost: z.boolean().describe('Whether that guest is known to be lost. Otherwise, it may be.'),
   isJobPruning: z.boolean().describe('False if only the backup server may prune them.'),
+  unproven: unprovenSchema,
 });
 export type ExposedBackups = z.infer<typeof exposedBackupsSchema>;

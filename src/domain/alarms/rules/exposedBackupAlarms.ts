@@ -7,6 +7,8 @@ import { presetButton, rootButton } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
+import { confirmGuestButtons } from './confirmGuestButtons.ts';
+import { confirmGuestMessages } from './confirmGuestMessages.ts';
 import { exposedBackupMessages as messages } from './exposedBackupMessages.ts';
 
 const maxExplained = 3;
@@ -20,6 +22,7 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
       rows.map(({ vmid }) => source.guestId(entry.id, vmid)).filter((id) => source.guest(id)),
     );
     const protect = presetButton('protect_backups', [...ids], { storage });
+    const confirmable = rows.flatMap(({ vmid, unproven }) => (unproven?.canConfirm ? vmid : []));
     return clusterAlarm(entry, {
       kind: 'backupsExposed',
       id: alarmIdOf('backupsExposed', entry.id, storage),
@@ -27,18 +30,31 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
       icon: 'archive',
       condition: messages.condition.message({ storage, guests: formatNameList(rows.map(guestLabel), 2) }),
       explanation: joinSentences(...rows.slice(0, maxExplained).flatMap(explain)),
-      nextStep: joinSentences(messages.nextStep(), ids.size > 1 ? messages.repeatAsRoot() : null),
+      nextStep: joinSentences(
+        rows.every(({ unproven }) => unproven) ? messages.unprovenNextStep() : messages.nextStep(),
+        ids.size > 1 ? messages.repeatAsRoot() : null,
+        ...confirmable.slice(0, 1).map((vmid) => confirmGuestMessages.advice({ vmid })),
+      ),
       // A command for root is checked for one guest at a time.
       actions:
         ids.size === 0
           ? []
-          : [protect, rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))],
+          : [
+              protect,
+              rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage })),
+              ...confirmGuestButtons({ source, entry }, confirmable),
+            ],
     });
   });
 }
 
 function explain(row: ExposedBackups): string[] {
   const { count, job, isLost, isJobPruning } = row;
+  if (row.unproven !== undefined)
+    return [
+      messages.unproven({ count, guest: guestLabel(row) }),
+      (isJobPruning ? messages.unprovenByJob : messages.unprovenByServer)({ job }),
+    ];
   return [
     (isLost ? messages.lost : messages.notDeleted)({ count, guest: guestLabel(row) }),
     (isJobPruning ? messages.byJob : messages.byServer)({ job }),

@@ -8,6 +8,12 @@ export const exposedBackupMessages = defineMessages('exposedBackups', {
   byJob: 'Another guest has that VMID now, so the retention of the job {job} will remove the old backups.',
   byServer:
     'The job {job} now backs up another guest with that VMID, so a prune job of the backup server would remove the old backups.',
+  unproven:
+    '{guest} has {count} unprotected {count:backup|backups}, and nothing proves that the guest with that VMID is still the same one.',
+  unprovenByJob: 'The retention of the job {job} will remove the old backups either way.',
+  unprovenByServer:
+    'The job {job} backs it up, so a prune job of the backup server would remove the old backups.',
+  unprovenNextStep: 'Unless it is the same guest, protect the backups before the job runs.',
   repeatAsRoot: 'A command for root covers one VMID, so request the next one until this alarm ends.',
   nextStep:
     'Protect the backups before the job runs, or delete them with Free Space if they are not needed. If another host uses the same VMID, take its guest out of its job, or give each host its own directory or namespace.',

@@ -8,6 +8,8 @@ import type { ActionButton } from '../../../contract/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
+import { confirmGuestButtons } from './confirmGuestButtons.ts';
+import { confirmGuestMessages } from './confirmGuestMessages.ts';
 import { lostGuestMessages as messages } from './lostGuestMessages.ts';
 import { recoverGuestsButton } from './recoverGuestsButton.ts';
 
@@ -16,23 +18,34 @@ export function lostGuestAlarms({ source, entry }: AlarmContext): Alarm[] {
   const lost = entry.record.checks?.lostGuests ?? [];
   const count = lost.length;
   if (count === 0) return [];
+  const confirmable = lost.filter(({ canConfirm }) => canConfirm);
+  const vmids = confirmable.map(({ vmid }) => vmid);
   return [
     clusterAlarm(entry, {
       kind: 'guestsLost',
       tone: 'fail',
       icon: 'error',
       condition: messages.condition.message({ count }),
-      explanation: joinSentences(messages.explanation({ count }), describeKnownBackups(lost)),
-      nextStep: messages.nextStep({
-        command: recoverCommandLine(entry.record.key),
-        cluster: shellWord(entry.record.key),
-      }),
+      explanation: joinSentences(
+        messages.explanation({ count }),
+        describeKnownBackups(lost),
+        vmids.length === 0
+          ? null
+          : messages.mayBeBack({ guests: formatNameList(confirmable.map(nameOf), 5) }),
+      ),
+      nextStep: joinSentences(
+        messages.nextStep({
+          command: recoverCommandLine(entry.record.key),
+          cluster: shellWord(entry.record.key),
+        }),
+        ...vmids.slice(0, 1).map((vmid) => confirmGuestMessages.advice({ vmid })),
+      ),
       guests: lost.map((guest) => ({
         id: source.guestId(entry.id, guest.vmid),
         label: guestLabel(guest),
         name: nameOf(guest),
       })),
-      actions: lostGuestButtons(entry.id),
+      actions: [...lostGuestButtons(entry.id), ...confirmGuestButtons({ source, entry }, vmids)],
     }),
   ];
 }

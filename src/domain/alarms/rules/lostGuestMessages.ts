@@ -5,6 +5,7 @@ export const lostGuestMessages = defineMessages('lostGuests', {
   condition: '{count} {count:guest|guests} lost',
   explanation:
     '{count} {count:guest has|guests have} vanished without being deleted, as after a reinstallation.',
+  mayBeBack: '{guests} may be back under the same VMID, but nothing proves that.',
   withBackup: 'Backups of {guests} were known before.',
   withoutBackup: 'No backup of {guests} is known. Either none was made, or the token could not list it.',
   nextStep:

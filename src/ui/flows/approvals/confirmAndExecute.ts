@@ -69,9 +69,11 @@ function confirmedFacts({
   backup,
   volumes,
   retention,
+  confirmation,
 }: RequestSubject): unknown {
   return {
     guest: { ...guest, taken_at: null },
+    confirmation,
     replicas,
     snapshot,
     retention: [retention?.fingerprint, retention?.guests],

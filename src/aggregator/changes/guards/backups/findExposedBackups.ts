@@ -1,8 +1,11 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
+import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { confirmGuestMessages } from '../../../../domain/alarms/rules/confirmGuestMessages.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
+import { canBeConfirmed } from '../../../collect/vmids/userProofs.ts';
 import { isUnbrokenSince } from '../../../collect/vmids/vmidTimeline.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
 import { isLeftToRoot } from '../../preflight/privilegeFindings.ts';
@@ -80,6 +83,14 @@ async function checkGuest(
     };
   const newest = exposed.at(-1);
   if (newest !== undefined) {
+    if (await areAllUnproven(owners, guest, exposed)) {
+      const canConfirm = canBeConfirmed((await owners.readTasks()).timelines.of(guest.vmid));
+      const cause = messages.wouldPruneUnproven({ ...params, count: exposed.length, volume: newest.volid });
+      return {
+        code: exposedCode,
+        message: joinSentences(cause, canConfirm ? confirmGuestMessages.advice(guest) : null),
+      };
+    }
     const others = [...new Set(exposed.map((backup) => guestLabel(backup)))].join(', ');
     const message = messages.wouldPruneOther({
       ...params,
@@ -93,6 +104,15 @@ async function checkGuest(
     (await isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Backup', messages.ownerLeftToRoot(params)))
     ? null
     : { code: 'retention_unknown', message: messages.ownerNotChecked({ ...params, volume: doubtful.volid }) };
+}
+
+async function areAllUnproven(
+  owners: BackupOwners,
+  guest: JobGuest,
+  backups: readonly Archive[],
+): Promise<boolean> {
+  for (const backup of backups) if ((await owners.relate(backup, guest)) !== 'unproven') return false;
+  return true;
 }
 
 /** Returns a recent backup that another host made under a guest's VMID. Protecting it would not cover that host's next ones. */

@@ -67,7 +67,9 @@ export async function listEndangered(
       backups.push({
         ...backup,
         isLost,
-        isUnproven: relation === 'unproven',
+        // An unreadable backup can be of a guest that came without a task.
+        isUnproven:
+          relation === 'unproven' || (relation === 'unknown' && periodAt(timeline).line.start === 'appeared'),
         name: identity?.name ?? (isLost ? owner.name : null),
       });
   }

@@ -10,6 +10,8 @@ export const pruningMessages = defineMessages('pruning', {
     'Another job already saves a guest with the VMID of {guest} to the same network share. A retention applies to the backups of both, so one guest could lose all of them. Use another storage or VMID.',
   wouldPruneOther:
     'New backups of {guest} would make the job {job} ({retention}) remove {count} {count:backup|backups} of {others}, which had the same VMID and may be lost or in use under another one. Protect {count:that backup|those backups} in Proxmox or with "proxbox protect-backups", or use another VMID, another storage or a job that keeps all backups. The newest is {volume}.',
+  wouldPruneUnproven:
+    'New backups of {guest} would make the job {job} ({retention}) remove {count} earlier {count:backup|backups}, and nothing proves that {count:it is|they are} of the same guest. Protect {count:it|them} with "proxbox protect-backups", or use a job that keeps all backups. The newest is {volume}.',
   otherHostWrites:
     'Another host also saves a guest with the VMID of {guest} to {storage}, most recently as {volume}. The job {job} ({retention}) would remove its future backups too. Give each host its own directory or namespace, or use another VMID.',
   enableWithout:

@@ -50,6 +50,8 @@ export interface CopyState {
   readonly hasNamesake?: boolean;
   /** Set if it is gone, and a new guest with this VMID has its MAC address. */
   readonly replacement?: 'running' | 'stopped';
+  /** Whether such a new guest came without a task, so that it may be this one after all. */
+  readonly isUnproven?: boolean;
   /** Set if it was read, and has exactly the expected identity. */
   readonly found?: FoundCopy;
 }
@@ -145,13 +147,16 @@ export class CopyReader {
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (match === 'different' || config.disks.length + config.nics.length === 0) return { state: 'gone' };
     const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
-    if (
-      sinceSeconds !== undefined &&
-      isNewSince((await readTaskHistory(probe)).currentPeriodOf(vmid), sinceSeconds)
-    )
+    const period = sinceSeconds === undefined ? null : (await readTaskHistory(probe)).currentPeriodOf(vmid);
+    const isUnproven = period?.line.start === 'appeared' && match !== 'similar';
+    if (period !== null && isNewSince(period, sinceSeconds ?? 0))
       return haveSameIds(identity, toGuestIdentity(config))
-        ? { state: 'gone', replacement: status === 'stopped' && !willStart ? 'stopped' : 'running' }
-        : { state: 'gone', hasNamesake: identity.name !== null && identity.name === config.name };
+        ? {
+            state: 'gone',
+            isUnproven,
+            replacement: status === 'stopped' && !willStart ? 'stopped' : 'running',
+          }
+        : { state: 'gone', isUnproven, hasNamesake: identity.name !== null && identity.name === config.name };
     const idleState = willStart ? 'haStarts' : 'stopped';
     return {
       state: status === 'stopped' ? idleState : 'running',
