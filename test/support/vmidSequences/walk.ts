@@ -120,14 +120,14 @@ function judgeBackup(
   timelines: VmidTimelines,
   backup: TrueBackup,
 ): Outcome {
-  const { identity, atSeconds, name: archive, data } = backup;
+  const { identity, atSeconds, name: backupName, data } = backup;
   const timeline = timelines.of(vmid);
   const isLogged = atSeconds >= world.installedSeconds;
   const past = {
     timeline,
     identity,
     atSeconds,
-    archive,
+    backupName,
     origin: isLogged ? (backup.isOwn ? 'own' : 'unlogged') : undefined,
   } as const;
   const holder = world.guests.get(vmid);

@@ -108,7 +108,7 @@ export class BackupOwners {
     const unlogged = isOwn === false && tasks.reachesBackTo(ctime) ? 'unlogged' : undefined;
     const origin = isPlanned ? 'presumed' : isOwn ? 'own' : unlogged;
     const relation = relateToGuest(
-      { identity, origin, atSeconds: ctime, archive: findRestoredArchive(volid)?.name },
+      { identity, origin, atSeconds: ctime, backupName: findRestoredArchive(volid)?.name },
       evidence,
     );
     return relation === 'same' && !isPlanned && (await this.isOfTwin(backup)) ? 'other' : relation;
@@ -145,7 +145,7 @@ export class BackupOwners {
     // The old host is usually retired soon afterward.
     if (findSeries((await this.surveyed()).under(backup.vmid), backup)?.isTwinDeleted) return true;
     const guests = await this.trace(backup);
-    if (guests.length === 0 || guests.some(({ isOwn }) => !isOwn)) return false;
+    if (guests.length === 0 || guests.some(({ isOwn, vmid }) => !isOwn || vmid !== backup.vmid)) return false;
     this.#fleet ??= this.#readFleet(await this.readTasks());
     for (const { isOwn, isComplete, tasks } of (await this.#fleet) ?? []) {
       if (isOwn || !isComplete || !deletionAfter(tasks.timelines.of(backup.vmid), backup.kind, backup.ctime))

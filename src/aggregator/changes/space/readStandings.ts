@@ -20,9 +20,9 @@ const maxReadBackups = 100;
 /** Above this number of VMIDs, only the background survey finds other guests' backups under the VMID of a guest. */
 const maxSampledVmids = 100;
 
-interface Backup {
+interface Entry {
   readonly volume: PveVolume;
-  readonly archive: Archive;
+  readonly backup: Archive;
 }
 
 /** Identifies the row of a list that a backup belongs to. */
@@ -34,22 +34,22 @@ export function rowKeyOf({ verdict, guest, ids, isElsewhere = false }: Standing)
 export async function readStandings(scan: StorageScan): Promise<Map<PveVolume, Standing>> {
   const backups = scan.volumes
     .flatMap((volume) => {
-      const archive = toArchive(volume);
-      return archive === null ? [] : { volume, archive };
+      const backup = toArchive(volume);
+      return backup === null ? [] : { volume, backup };
     })
-    .sort((a, b) => a.archive.ctime - b.archive.ctime);
-  const byVmid = [...groupBy(backups, ({ archive }) => `${archive.kind}/${archive.vmid}`).values()];
+    .sort((a, b) => a.backup.ctime - b.backup.ctime);
+  const byVmid = [...groupBy(backups, ({ backup }) => `${backup.kind}/${backup.vmid}`).values()];
   const standings = new Map<PveVolume, Standing>();
-  const read = async ({ volume, archive }: Backup): Promise<Standing> => {
+  const read = async ({ volume, backup }: Entry): Promise<Standing> => {
     const standing =
       standings.get(volume) ??
-      (await orNull(readStanding(scan, volume, archive))) ??
-      notChecked({ vmid: archive.vmid, kind: archive.kind, name: null });
+      (await orNull(readStanding(scan, volume, backup))) ??
+      notChecked({ vmid: backup.vmid, kind: backup.kind, name: null });
     standings.set(volume, standing);
     return standing;
   };
 
-  const unexplained: (readonly Backup[])[] = [];
+  const unexplained: (readonly Entry[])[] = [];
   await forEachBounded(byVmid, maxConcurrentReads, async (series) => {
     const own = await findSoleOwner(scan, series, byVmid.length > maxSampledVmids ? null : read);
     if (own === null) unexplained.push(series);
@@ -57,7 +57,7 @@ export async function readStandings(scan: StorageScan): Promise<Map<PveVolume, S
   });
 
   const mayInfer = unexplained.flat().length > maxReadBackups;
-  async function readRange(range: readonly Backup[]): Promise<void> {
+  async function readRange(range: readonly Entry[]): Promise<void> {
     const [oldest] = range;
     const newest = range.at(-1);
     if (oldest === undefined || newest === undefined) return;
@@ -82,13 +82,13 @@ export async function readStandings(scan: StorageScan): Promise<Map<PveVolume, S
 /** Returns the standing of all backups of one VMID, if nothing suggests another owner than the guest that has it. */
 async function findSoleOwner(
   { facts, owners }: StorageScan,
-  series: readonly Backup[],
-  read: ((backup: Backup) => Promise<Standing>) | null,
+  series: readonly Entry[],
+  read: ((entry: Entry) => Promise<Standing>) | null,
 ): Promise<Standing | null> {
   const [oldest] = series;
-  const holder = facts.guests.get(oldest?.archive.vmid ?? 0);
-  if (oldest === undefined || holder?.kind !== oldest.archive.kind) return null;
-  for (const { archive } of series) if ((await orNull(owners.findStray(archive))) !== undefined) return null;
+  const holder = facts.guests.get(oldest?.backup.vmid ?? 0);
+  if (oldest === undefined || holder?.kind !== oldest.backup.kind) return null;
+  for (const { backup } of series) if ((await orNull(owners.findStray(backup))) !== undefined) return null;
   const own = inUseBy(holder);
   for (const end of [oldest, series.at(-1) ?? oldest])
     if (read !== null && rowKeyOf(await read(end)) !== rowKeyOf(own)) return null;

@@ -263,7 +263,7 @@ function relateBackup(volume: PveVolume, evidence: BackupEvidence): Relation {
       atSeconds: volume.ctime,
       identity: typeof content === 'object' ? content.identity : (surveyed?.identity ?? null),
       origin: isRenumbered ? 'presumed' : presumed,
-      archive: periodAt(timeline).start?.source && findRestoredArchive(volume.volid)?.name,
+      backupName: periodAt(timeline).start?.source && findRestoredArchive(volume.volid)?.name,
       ...(isRenumbered && { timeline: null }),
     },
     evidence,

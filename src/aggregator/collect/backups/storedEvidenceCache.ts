@@ -112,7 +112,7 @@ export class StoredEvidenceCache {
         // A lost guest's backup can be tested after another guest has taken its VMID.
         atSeconds: tested?.ctime ?? test.endedAtMs / 1000,
         origin: 'presumed',
-        archive: findRestoredArchive(test.backup)?.name,
+        backupName: findRestoredArchive(test.backup)?.name,
         ...(isRenumbered && { timeline: null }),
       },
       evidence,

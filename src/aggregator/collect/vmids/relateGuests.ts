@@ -33,7 +33,7 @@ export interface PastGuest {
    */
   readonly origin?: 'own' | 'presumed' | 'unlogged' | undefined;
   /** The name of the backup, as in the log of a restore. */
-  readonly archive?: string | undefined;
+  readonly backupName?: string | undefined;
 }
 
 /** Links the MAC addresses or UUIDs of one guest, in lowercase. */
@@ -126,9 +126,9 @@ function hasGapSince(
 }
 
 /** Whether a guest comes from this very backup, whatever IDs the restore gave it. */
-function wasRestoredFrom({ archive }: PastGuest, guest: KnownGuest, period: Period): boolean {
-  if (archive === undefined) return false;
-  const restored = ancestryOf(guest.timeline, period).find(({ start }) => start?.source?.name === archive);
+function wasRestoredFrom({ backupName }: PastGuest, guest: KnownGuest, period: Period): boolean {
+  if (backupName === undefined) return false;
+  const restored = ancestryOf(guest.timeline, period).find(({ start }) => start?.source?.name === backupName);
   return restored !== undefined && !hasGapSince(restored.fromSeconds, guest);
 }
 

@@ -60,7 +60,8 @@ describe('the ability to destroy a guest', () => {
     assert.deepEqual(calls.sort(), [
       // `remove` applies the retention, which needs a request if the guests have backups.
       '/cluster/backup id vmid all exclude pool storage schedule mode compress prune-backups remove notes-template',
-      '/cluster/backup/{job} enabled',
+      // `vmid` and `exclude` only take guests out of the job.
+      '/cluster/backup/{job} enabled vmid exclude',
       // `delete` removes the last exclusion of the job.
       '/cluster/backup/{job} vmid exclude delete',
       '/cluster/replication id type target schedule rate comment',

@@ -70,7 +70,7 @@ async function readBackups(probe: ClusterProbe, guest: Guest) {
       identity: null,
       // The strictest answer, so that every doubt of the backup report can be confirmed.
       origin: (await tasks.hasCreatedBackup(backup)) ? 'own' : 'unlogged',
-      archive: findRestoredArchive(volid)?.name,
+      backupName: findRestoredArchive(volid)?.name,
       isProtected: volume.protected === true,
     };
     if (relate(unread) === 'other' || (await owners.isOfTwin(backup))) return;
