@@ -1,3 +1,4 @@
+import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import {
   addEvents,
@@ -12,18 +13,24 @@ import type { LedgerStore } from '../vmids/vmidRecorder.ts';
 import { lastIdentityOf, loadSavedGuests, loadVanished } from './backupInventory.ts';
 import { loadOwnership } from './ownership.ts';
 
+/** The recorder and a user's confirmation must not both merge with the same stored ledger. */
+const saves = new WeakMap<BackupInventoryRepository, KeyedQueue>();
+
 /** Returns the store of a cluster's ledger. */
 export function ledgerStoreOf(repository: BackupInventoryRepository, cluster: string): LedgerStore {
   const subject = `vmids:${cluster}`;
   const read = async () => vmidLedgerSchema.safeParse((await repository.load(subject))?.value).data;
+  const queue = saves.get(repository) ?? new KeyedQueue();
+  saves.set(repository, queue);
   return {
     load: async () => (await read()) ?? rebuildLedger(repository, cluster),
-    async save(ledger, nowMs) {
-      const stored = await read();
-      const merged = stored === undefined ? ledger : mergeLedgers(ledger, stored);
-      await repository.save(subject, nowMs, serializeLedger(merged));
-      return merged;
-    },
+    save: (ledger, nowMs) =>
+      queue.run(subject, async () => {
+        const stored = await read();
+        const merged = stored === undefined ? ledger : mergeLedgers(ledger, stored);
+        await repository.save(subject, nowMs, serializeLedger(merged));
+        return merged;
+      }),
   };
 }
 

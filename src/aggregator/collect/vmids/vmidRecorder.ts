@@ -155,7 +155,7 @@ export class VmidRecorder {
     const isDue = isResuming || Math.abs(nowMs - this.#refreshedAtMs) >= refreshMs;
     // Only another aggregator's proof can end a doubt without a change in the cluster.
     if (isResuming || (isDue && (!this.#isLoaded || this.#hasDoubt()))) await this.#load();
-    if (isDue || this.#hasNewTasks || (hasList && this.#hasOtherVmids())) {
+    if (isDue || this.#hasNewTasks || (hasList && this.#hasOtherGuests())) {
       if (!(await this.#observe(listedAtMs, isResuming))) return;
       this.#refreshedAtMs = nowMs;
       await this.#checkDisks();
@@ -218,11 +218,18 @@ export class VmidRecorder {
     );
   }
 
-  #hasOtherVmids(): boolean {
-    const { guests } = this.#options.records();
+  /** Whether the list has other VMIDs than the ledger, or a guest whose identity has just been read. */
+  #hasOtherGuests(): boolean {
+    const { records, identityOf, identityReadAtMs } = this.#options;
+    const { guests } = records();
     const known = this.#ledger.guests;
     const hiddenCount = [...this.#hidden].filter((vmid) => known.has(vmid)).length;
-    return guests.length + hiddenCount !== known.size || guests.some(({ vmid }) => !known.has(vmid));
+    const isNews = (guest: Guest): boolean =>
+      !known.has(guest.vmid) ||
+      (known.get(guest.vmid) === null &&
+        this.#toSeconds(identityReadAtMs(guest)) > periodAt(this.timelineOf(guest.vmid)).fromSeconds &&
+        identityOf(guest) !== null);
+    return guests.length + hiddenCount !== known.size || guests.some(isNews);
   }
 
   async #readTasks(maxLogs: number): Promise<TaskFacts> {
