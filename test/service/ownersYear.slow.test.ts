@@ -23,6 +23,18 @@ describe('a year of an owner who follows all advice', function () {
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
     });
 
+  // After a second reinstallation, clones take the VMIDs of recovered copies.
+  for (const seed of [9022, 9040])
+    it(`breaks none of the kept rules among clones (seed ${seed})`, async () => {
+      const { story } = await liveYear(seed);
+      assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
+    });
+
+  it('lets no job prune the only backups of a renumbered twin', async () => {
+    const { story } = await liveYear(9009);
+    assert.deepEqual(story.textsOf('prunedAfterAdvice'), []);
+  });
+
   /** One host whose guests have a backup job. */
   const atHome = (play: (year: Year) => Promise<void>) =>
     withYear(1, play, { access: 'watch', spare: null, hasBackupJob: true });

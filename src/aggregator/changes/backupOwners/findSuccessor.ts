@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { compareIdentities, type GuestIdentity, isSameIdentity } from '../../../pve/guestIdentity.ts';
 import type { RestoredArchive } from '../../../pve/restoreLog.ts';
-import { deletionAfter, lastGapBetween, lifeAt } from '../../collect/vmids/vmidTimeline.ts';
+import { deletionAfter, lastGapBetween, lifeAt, periodAt } from '../../collect/vmids/vmidTimeline.ts';
 import type { Task, TaskHistory } from '../probe/taskHistory.ts';
 import type { ClusterGuests, KnownGuest } from './clusterGuests.ts';
 
@@ -107,6 +107,8 @@ function findMissing(deleted: DeletedGuest, { missing, tasks }: ClusterGuests): 
     const isAlike = savedIdentity === null ? name === identity.name : resembles(identity, savedIdentity);
     if (guest.kind !== kind || !isAlike || seenAtSeconds < deleted.backedUpAtSeconds) continue;
     const timeline = tasks.timelines.of(vmid);
+    const { line } = periodAt(timeline, seenAtSeconds);
+    if (line.start === 'created' && line.sinceSeconds > deleted.backedUpAtSeconds) continue;
     const deletion =
       deletionAfter(timeline, kind, seenAtSeconds) ??
       deletionAfter(timeline, kind, seenAtSeconds - listLagSeconds + 1);

@@ -48,17 +48,21 @@ export async function checkCopies(
   // If the original has run since a recovery, that copy is as doubtful as any other.
   const isWholeSource = choices.source !== choices.target && choices.source_node === undefined;
   const lastRanMs = isWholeSource && guest.setup?.wasRunning === true ? guest.lastSeenMs : 0;
-  const own = rows.filter(({ recovery }) => recovery.createdAtMs >= lastRanMs).map(copyOf);
+  const own = rows.filter(({ recovery }) => recovery.createdAtMs >= lastRanMs).map(restoredCopyOf);
   // On a reinstalled host, a guest with the old VMID can only be a copy.
   const hasVanishedHere = guest.listed === undefined && choices.source === choices.target;
   const isOriginal = (other: CopyAddress): boolean =>
     !hasVanishedHere && other.cluster === original.cluster && other.vmid === vmid;
   const seen = new Set<string>();
-  for (const address of [...own, ...rows.map(copyOf), ...findLookalikes(context, draft, fleetByMac)]) {
+  for (const address of [
+    ...own,
+    ...rows.map(restoredCopyOf),
+    ...findLookalikes(context, draft, fleetByMac),
+  ]) {
     const key = `${address.cluster}/${address.vmid}`;
     if (isOriginal(address) || seen.has(key)) continue;
     seen.add(key);
-    const copy = await copies.read(address);
+    const copy = await copies.read(withLostGuest(address, context, draft));
     applyReplacement(context, draft, address, copy);
     if (await applyCopy(context, draft, address, copy, own.includes(address))) return;
   }
@@ -105,6 +109,17 @@ export async function checkCopies(
   if (isOnLostNode && guest.profile?.startsOnBoot !== false) draft.mayStartWithNode = true;
   if (state.found?.config.values.onboot === '1')
     addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
+}
+
+/** A clone that has taken the VMID of an earlier recovery's copy is not that copy. */
+function restoredCopyOf(row: RecoveredGuest): CopyAddress {
+  return { ...copyOf(row), seenAtSeconds: row.recovery.createdAtMs / 1000 };
+}
+
+/** On the lost guest's own cluster, the timelines tell its copy from that of a clone with the same IDs. */
+function withLostGuest(address: CopyAddress, { choices }: PlanContext, { guest }: GuestDraft): CopyAddress {
+  const isKnown = address.cluster === choices.source && guest.listed === undefined && guest.lastSeenMs > 0;
+  return isKnown ? { ...address, lost: guest } : address;
 }
 
 /** Without records, only its backup shows when a guest existed. */
@@ -233,7 +248,7 @@ async function skipIfFinished(
     started.recovery.createdAtMs < lastSeenMs
   )
     return false;
-  const { state } = await context.copies.read(copyOf(started));
+  const { state } = await context.copies.read(withLostGuest(copyOf(started), context, draft));
   // If all copies are gone, the target may have been lost too.
   const wasDeleted =
     state === 'gone' &&

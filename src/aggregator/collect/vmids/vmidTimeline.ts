@@ -240,6 +240,16 @@ export function isNewSince({ line }: Period, seconds: number): boolean {
   return line.start !== null && line.sinceSeconds > seconds;
 }
 
+/** Whether two periods of one cluster are known to have different guests: a task began one line, and no restore joins them. */
+export function areOfOtherGuests({ line: a }: Period, { line: b }: Period): boolean {
+  const lines = [a, b];
+  return (
+    a.key !== b.key &&
+    lines.every(({ key, start }) => key !== null && start !== 'appeared') &&
+    lines.some(({ start }) => start !== null)
+  );
+}
+
 /** Returns the restore that began a period. */
 export function restoreOf({ start }: Period): VmidEvent | undefined {
   return start?.type === 'restored' ? start : undefined;

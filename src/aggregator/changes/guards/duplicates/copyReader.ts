@@ -10,7 +10,12 @@ import {
   haveSameIds,
   toGuestIdentity,
 } from '../../../../pve/guestIdentity.ts';
-import { isNewSince } from '../../../collect/vmids/vmidTimeline.ts';
+import {
+  areOfOtherGuests,
+  isNewSince,
+  periodAt,
+  toNodeSeconds,
+} from '../../../collect/vmids/vmidTimeline.ts';
 import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
 import type { CopySources } from '../../clusterAccess.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
@@ -33,6 +38,8 @@ export interface CopyAddress {
   readonly hasVanished?: boolean | undefined;
   /** When it is known to have existed. A guest that came after that is another one, unless it was restored. */
   readonly seenAtSeconds?: number | undefined;
+  /** The lost guest of the same cluster that it must be a copy of. */
+  readonly lost?: { readonly vmid: number; readonly lastSeenMs: number };
 }
 
 export interface FoundCopy extends Pick<GuestFacts, 'vmid' | 'kind' | 'name' | 'pool'> {
@@ -118,7 +125,7 @@ export class CopyReader {
   async #readListed(
     probe: ClusterProbe,
     guest: GuestFacts,
-    { cluster, identity, hasVanished, seenAtSeconds }: CopyAddress,
+    { cluster, identity, hasVanished, seenAtSeconds, lost }: CopyAddress,
   ): Promise<CopyState> {
     const facts = await probe.facts();
     const { vmid, kind } = guest;
@@ -147,9 +154,18 @@ export class CopyReader {
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (match === 'different' || config.disks.length + config.nics.length === 0) return { state: 'gone' };
     const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
-    const period = sinceSeconds === undefined ? null : (await readTaskHistory(probe)).currentPeriodOf(vmid);
+    const tasks = sinceSeconds === undefined && lost === undefined ? null : await readTaskHistory(probe);
+    const period = tasks?.currentPeriodOf(vmid);
+    const lostPeriod =
+      lost &&
+      tasks &&
+      periodAt(tasks.timelines.of(lost.vmid), toNodeSeconds(tasks.timelines.ledger, lost.lastSeenMs));
+    const isAnother =
+      period !== undefined &&
+      ((sinceSeconds !== undefined && isNewSince(period, sinceSeconds)) ||
+        (lostPeriod != null && areOfOtherGuests(period, lostPeriod)));
     const isUnproven = period?.line.start === 'appeared' && match !== 'similar';
-    if (period !== null && isNewSince(period, sinceSeconds ?? 0))
+    if (isAnother)
       return haveSameIds(identity, toGuestIdentity(config))
         ? {
             state: 'gone',
