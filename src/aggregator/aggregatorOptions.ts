@@ -8,6 +8,7 @@ import type { SuppressionPublisher } from './alarms/silences/suppressionPublishe
 import type { IntentCluster } from './changes/clusterAccess.ts';
 import type { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import type { IntentService } from './changes/intentService.ts';
+import type { Requesters } from './changes/notices/requestNotices.ts';
 import type { RollingService } from './changes/rolling/rollingService.ts';
 import type { FleetCollector } from './collect/collector.ts';
 import type { BackupSources } from './collect/details/fleetBackups.ts';
@@ -87,6 +88,7 @@ export interface WriteServices extends PersonAccess {
   readonly hasStrictApprovals: boolean;
   /** Returns whether one person runs the aggregator, and may allow self-approval. */
   readonly hasSingleUser: () => boolean;
+  readonly requesters: Requesters;
   readonly storeHealth: StoreHealth;
   readonly intent: IntentService;
   readonly consoles: ConsoleService;

@@ -193,7 +193,8 @@ export function createNotificationService(
     onStoreError: (error) => {
       if (isStoreFailure(error)) writeServices?.storeHealth.recordFailure(error);
     },
-    listNotices: async () => (store === null ? [] : listNotices(store, clock.now())),
+    listNotices: async () =>
+      store === null ? [] : listNotices(store, clock.now(), writeServices?.requesters),
     clock,
     logger,
     random,

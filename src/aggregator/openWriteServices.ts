@@ -3,6 +3,7 @@ import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig } from '../contract/config/aggregatorConfig.ts';
 import type { AggregatorOptions, WriteServices } from './aggregatorOptions.ts';
 import { createActorLookup, createPermissionCheck } from './changes/actorLookup.ts';
+import { decidePermission } from './changes/approvals/approvalRules.ts';
 import { ConsoleService } from './changes/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/intentService.ts';
 import type { ReadIntentSettings } from './changes/intentSettings.ts';
@@ -12,7 +13,7 @@ import type { ConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import { IdentityProvider } from './identity/identityProvider.ts';
 import { KeyRing } from './identity/keyRing.ts';
-import { hasSingleUser } from './identity/singleUser.ts';
+import { hasSingleUser, wasOnlyUser } from './identity/singleUser.ts';
 import type { Store } from './store/store.ts';
 import { StoreHealth } from './store/storeHealth.ts';
 import { isStoreUnreachable } from './store/storeUnreachableError.ts';
@@ -43,12 +44,13 @@ export async function openWriteServices(
   const keyRing = new KeyRing({ keys: store.keys, clock, logger });
   await keyRing.start();
   const provider = new IdentityProvider(config.oidc, store.people);
+  const hasAnyPermission = createPermissionCheck(configuredKeys, store.keys, provider, clock);
   const intent = new IntentService({
     clusters: clusters.intentClusters,
     store,
     journal: store.audit,
     settings: readIntentSettings(store, config.approvals, enforcesNodeSafety),
-    hasAnyPermission: createPermissionCheck(configuredKeys, store.keys, provider, clock),
+    hasAnyPermission,
     clock,
     findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
     syncClock: () => clock.sync(),
@@ -78,6 +80,16 @@ export async function openWriteServices(
     hasStrictApprovals: config.approvals.strict,
     hasSingleUser: () =>
       hasSingleUser({ ...config, apiKeys: configuredKeys.identities }, keyRing.keys, clock.now()),
+    requesters: {
+      canSelfApprove: async (actor, cluster) =>
+        (await store.settings.read()).intent_apply_authorization_self_approve_allowed &&
+        hasAnyPermission(actor, [decidePermission], cluster),
+      wasAlone: async (actor, fromMs, toMs) =>
+        wasOnlyUser(actor, { ...config, apiKeys: configuredKeys.identities }, await store.keys.list(), {
+          fromMs,
+          toMs,
+        }),
+    },
     storeHealth: new StoreHealth(store, clock, logger),
     keyRing,
     configuredKeys,

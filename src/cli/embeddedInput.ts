@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { type ResolvedConfig, resolveConfig } from '../aggregator/config/config.ts';
 import { parseConfig } from '../aggregator/config/parseConfig.ts';
+import { editorKeyFingerprint } from '../aggregator/identity/singleUser.ts';
 import { actorSchema, permissionListSchema } from '../contract/intent/permissions.ts';
 import { cliMessages } from './cliMessages.ts';
 import { CommandError } from './commandLine.ts';
@@ -44,7 +45,7 @@ export async function readEmbeddedConfig(): Promise<ResolvedConfig & { readonly 
   // Each window generates its own keys for the same users, whose approvals must hold in all windows.
   const apiKeys = [...config.apiKeys, parentKey].map((key) => ({
     ...key,
-    fingerprint: `editor:${key.actor}`,
+    fingerprint: editorKeyFingerprint(key.actor),
   }));
   return { ...config, apiKeys, isDemo };
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { selectForChannel } from '../../src/aggregator/alarms/notifications/noticeKinds.ts';
 import { exportDocument } from '../../src/aggregator/changes/documents/exportDocument.ts';
 import { listNotices } from '../../src/aggregator/changes/notices/listNotices.ts';
 import { testRestoreMessages } from '../../src/aggregator/changes/restore/testRestoreMessages.ts';
@@ -66,7 +67,10 @@ describe('the copies of a test restore', () => {
       )
     ).code;
   const noticeKinds = async (aheadMs = 0) =>
-    (await listNotices(services().store, Date.now() + aheadMs)).map(({ kind }) => kind);
+    selectForChannel(await listNotices(services().store, Date.now() + aheadMs), {
+      type: 'webhook',
+      clusters: null,
+    }).map(({ kind }) => kind);
   const remaining = () => [600, 601, 700, 701, 702].filter((vmid) => world.guests.has(vmid));
 
   it('cause one notice, and are deleted together, but only by a second person', async () => {

@@ -1,5 +1,5 @@
 import type { ApprovalsConfig } from '../../contract/config/aggregatorConfig.ts';
-import { normalizeActorName } from '../store/accounts/actorNames.ts';
+import { isSameActor, normalizeActorName } from '../store/accounts/actorNames.ts';
 import { isUsable, type StoredKey } from '../store/accounts/keyRepository.ts';
 import type { KeyIdentity } from './apiKeys.ts';
 
@@ -23,4 +23,28 @@ export function hasSingleUser(
     )
     .map(({ actor }) => normalizeActorName(actor));
   return new Set(people).size === 1;
+}
+
+/**
+ * Returns whether it is certain that only one actor had access during a period, with any permission. A key in a
+ * configuration file may be shared, so only those that the editor generates count as one person's.
+ */
+export function wasOnlyUser(
+  actor: string,
+  { oidc, apiKeys }: { readonly oidc: object | null; readonly apiKeys: readonly KeyIdentity[] },
+  stored: readonly StoredKey[],
+  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+): boolean {
+  if (oidc !== null || apiKeys.some((key) => key.fingerprint !== editorKeyFingerprint(key.actor)))
+    return false;
+  const valid = stored.filter(
+    ({ createdAtMs, revokedAtMs, expiresAtMs }) =>
+      createdAtMs <= toMs && [revokedAtMs, expiresAtMs].every((endMs) => endMs === null || endMs > fromMs),
+  );
+  return [...apiKeys, ...valid].every((key) => isSameActor(key.actor, actor));
+}
+
+/** Returns the fingerprint of the keys that the editor generates for a user of its own aggregator. */
+export function editorKeyFingerprint(actor: string): string {
+  return `editor:${actor}`;
 }

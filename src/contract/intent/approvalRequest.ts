@@ -193,6 +193,16 @@ export const approvalRequestSchema = lazyObject(() => ({
   /** When a pending or approved request is rejected automatically, or its approval lapses. `null` in all other states. */
   expires_at: lenientNumber,
   requested_by: lenientText,
+  requester_key_issued_by: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe("Present if another person issued or last rotated the requester's key through the API."),
+  at_once: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if the requester has finished the request at once, or is the caller and still can.'),
   reason: lenientText,
   authorizer: lenientText,
   approved_at: lenientNumber,

@@ -59,7 +59,10 @@ export function channelConfig(
   {
     url = 'http://receiver.invalid',
     ...filter
-  }: Partial<Pick<ResolvedChannel, 'minSeverity' | 'clusters'>> & { url?: string } = {},
+  }: Partial<Pick<ResolvedChannel, 'minSeverity' | 'clusters'>> & {
+    url?: string;
+    type?: 'ntfy' | 'webhook';
+  } = {},
 ): ResolvedChannel {
   const target = { url, token: null, verifyTls: true, caFile: null };
   return { name, type: 'webhook', minSeverity: 'warning', clusters: null, target, ...filter };

@@ -197,7 +197,11 @@ export class RollingRig {
 
   /** Adds a channel that gets the alarms and the notices. */
   startNotifying(): Promise<void> {
-    const sources = { ...this.store, leases: { isHeld: async () => this.hasExecutor } };
+    const sources = {
+      ...this.store,
+      audit: { list: async () => ({ entries: [], nextBefore: null }) },
+      leases: { isHeld: async () => this.hasExecutor },
+    };
     return this.cluster.startNotifying(() => listNotices(sources, this.cluster.clock.now()));
   }
 

@@ -14,6 +14,7 @@ import type { AlarmDelivery } from './deliveryStatus.ts';
 import { EvidenceEvents } from './evidenceEvents.ts';
 import { IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isDefiniteOutage, ObservedOutages, withHandledOutages } from './missedOutages.ts';
+import { selectForChannel } from './noticeKinds.ts';
 import { OutboxSender } from './outboxSender.ts';
 import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
 
@@ -208,12 +209,13 @@ export class ChannelWorker {
    */
   #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
     const { view, clock } = this.#options;
-    if (clock.monotonicMs() - this.#takeoverAtMs > freshDataTimeoutMs) return view.all();
+    const alarms = selectForChannel(view.all(), this.#config);
+    if (clock.monotonicMs() - this.#takeoverAtMs > freshDataTimeoutMs) return alarms;
     const isOutdated = (alarm: FleetAlarm): boolean =>
       isOutage(alarm) &&
       !ledger.incidents.has(incidentKey(alarm)) &&
       this.#readAtMs(alarm) <= this.#outdatedBeforeMs;
-    return view.all().filter((alarm) => !isOutdated(alarm));
+    return alarms.filter((alarm) => !isOutdated(alarm));
   }
 
   #readAtMs({ cluster }: FleetAlarm): number {

@@ -9,6 +9,7 @@ import { type ChannelFilter, tracksIncidents } from './resolveNotifications.ts';
 const endTexts = {
   approvalWaiting: messages.approvalEnded,
   approvalUpdated: null,
+  selfApprovalEnabled: null,
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
   unsafeNodeOutage: null,
@@ -16,7 +17,24 @@ const endTexts = {
 } as const satisfies Record<keyof typeof noticeKinds, unknown>;
 
 type NoticeKind = keyof typeof endTexts;
-export type Notice = FleetAlarm & { readonly kind: NoticeKind };
+export type Notice = FleetAlarm & {
+  readonly kind: NoticeKind;
+  /** Chat, mail and push channels are for people, and those that track incidents are for programs. Default: both. */
+  readonly audience?: 'people' | 'programs';
+};
+
+/** Leaves out the notices for another audience. A notice without a cluster concerns every cluster of the channel. */
+export function selectForChannel(
+  alarms: readonly (FleetAlarm | Notice)[],
+  channel: Pick<ChannelFilter, 'type' | 'groupMessages' | 'clusters'>,
+): FleetAlarm[] {
+  const own = tracksIncidents(channel) ? 'programs' : 'people';
+  return alarms.flatMap((alarm) => {
+    if (!('audience' in alarm)) return alarm;
+    const { audience, ...notice } = alarm;
+    return audience === own ? { ...notice, cluster: notice.cluster ?? channel.clusters?.[0] ?? null } : [];
+  });
+}
 
 export function isNoticeKind(kind: string): kind is NoticeKind {
   return Object.hasOwn(endTexts, kind);

@@ -33,6 +33,7 @@ function pageOf(alarm: FleetAlarm): string {
     case 'rollingUpdateWaiting':
     case 'rollingUpdateEnded':
       return `${linkedPages.rollingUpdate}?id=${subjectId}`;
+    case 'selfApprovalEnabled':
     case 'unsafeNodeOutage':
     case 'testCopyRunning':
       return linkedPages.activity;

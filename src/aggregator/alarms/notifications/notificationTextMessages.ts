@@ -71,6 +71,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
   approvalNextStep: 'Approve or reject the request in Proxbox.',
   openLink: 'Open in Proxbox',
   testCopiesWaiting: 'Test restore ended, {count} {count:copy awaits|copies await} deletion',
+  testCopiesOfPassedTests: 'Test restore passed, {count} {count:copy awaits|copies await} deletion',
+  testCopyNextStep: 'Approve request {id}, or run "proxbox delete-test-copies {id}".',
   testsPassed: '{passed} of {count} {count:test|tests} passed.',
   testCopiesNextStep: 'Approve request {id} and select all copies, or run "proxbox delete-test-copies {id}".',
   testCopyRunning: 'Test copy {guest} may still be running',
@@ -95,6 +97,10 @@ export const notificationTextMessages = defineMessages('notificationText', {
   executeNextStep: 'Execute the request in Proxbox before {time}.',
   expiredNextStep: 'Create a new request if the change is still needed.',
   failedRequestNextStep: "Check the guest and the request's task log.",
+  selfApprovalEnabled: '{actor} turned self-approval on',
+  selfApprovalExplanation:
+    'An approver can now delete, roll back and overwrite data in every cluster without a second person.',
+  selfApprovalNextStep: 'If this was not intended, run "proxbox self-approval off".',
 
   manualStep: 'Rolling update needs a command on {node}',
   manualStepNextStep: 'Run "{command}" as root on {node}.',

@@ -10,6 +10,8 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   requesterUnknown:
     'The NetBox user who requested this deletion is unknown, so the approver could be the same person. Reject this request and request the deletion with your own key. To identify future requesters, allow the NetBox token to view branches, apply jobs, deletion requests and users.',
   ownRequest: 'You created this request, so another person must approve it.',
+  selfApprovalHint:
+    'If you work alone, an administrator can allow self-approval on the Access page, or with "proxbox self-approval on".',
   personRequired:
     'This aggregator does not accept approvals from API keys. Sign in through single sign-on to approve the request.',
   approvedWithKey:

@@ -8,8 +8,10 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
-import { canApprove, canExecute, canReject } from './approvalRules.ts';
+import { canApprove, canDecide, canExecute, canReject } from './approvalRules.ts';
 import { approvalDeadlineMs, withWindowAdvice } from './approvalWindow.ts';
+import { isHandledAtOnce } from './atOnce.ts';
+import { findOtherKeyIssuer } from './requester.ts';
 
 /** Converts an approval request to its API representation, including what the viewer may do with it now. */
 export function toWireApprovalRequest(
@@ -19,9 +21,10 @@ export function toWireApprovalRequest(
     readonly actor: IntentActor;
     readonly settings: IntentSettings;
     readonly cluster: IntentCluster | null;
+    readonly nowMs: number;
   },
 ): ApprovalRequest {
-  const { actor, settings, cluster } = viewer;
+  const { actor, settings, cluster, nowMs } = viewer;
   const blocker =
     cluster === null
       ? {
@@ -33,6 +36,12 @@ export function toWireApprovalRequest(
     check.allowed && blocker !== null ? { allowed: false, ...blocker } : check;
 
   const isOpen = record.state === 'pending' || record.state === 'approved';
+  const keyIssuer = findOtherKeyIssuer(record, history[0]?.key_made_by ?? null, settings.people);
+  const isAtOnce = isHandledAtOnce(record, {
+    nowMs,
+    canSelfApprove: actor.actor === record.requested_by && canDecide(record, actor, settings).allowed,
+    lastActor: history.findLast((step) => step.from_state !== step.to_state)?.actor,
+  });
   return {
     ...pick(record, 'id', 'action', 'endpoint_id', 'cluster', 'vmid', 'node', 'name', 'state'),
     ...(isGuestRequest(record)
@@ -43,6 +52,8 @@ export function toWireApprovalRequest(
     ...(record.volumes && { volumes: [...record.volumes] }),
     ...pick(record, 'requested_by', 'reason', 'authorizer', 'reject_reason', 'executed_by'),
     ...pick(record, 'run_uuid', 'executor_run_uuid', 'upid', 'error', 'outcome', 'warning'),
+    ...(keyIssuer !== undefined && { requester_key_issued_by: keyIssuer }),
+    ...(isAtOnce && { at_once: true }),
     created_at: seconds(record.created_at_ms),
     updated_at: seconds(record.updated_at_ms),
     expires_at: isOpen

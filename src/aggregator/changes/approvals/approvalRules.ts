@@ -1,3 +1,4 @@
+import { joinSentences } from '../../../base/text.ts';
 import type { ActionPermission } from '../../../contract/intent/approvalRequest.ts';
 import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { isGuestRequest } from '../../store/repositories/approvalRequestRepository.ts';
@@ -36,7 +37,13 @@ export function canDecide(
   if (!isAcceptedApprover(actor.actor, settings))
     return deny('person_required', approvalRequestMessages.personRequired());
   if (!settings.selfApprovalAllowed && mayBeRequester(actor.actor, record, settings.people))
-    return deny('self_approval_not_allowed', approvalRequestMessages.ownRequest());
+    return deny(
+      'self_approval_not_allowed',
+      joinSentences(
+        approvalRequestMessages.ownRequest(),
+        settings.hasStrictApprovals === true ? null : approvalRequestMessages.selfApprovalHint(),
+      ),
+    );
   if (!settings.selfApprovalAllowed && isRequesterUnknown(actor.actor, record))
     return deny('requester_unknown', approvalRequestMessages.requesterUnknown());
   // The issuer of a key has seen its secret and could act as both people, even through a chain of keys.

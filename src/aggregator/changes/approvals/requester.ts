@@ -1,10 +1,14 @@
-import { type DelegatedActor, parseDelegatedActor } from '../../../contract/intent/delegatedActor.ts';
+import {
+  type DelegatedActor,
+  keyActorOf,
+  parseDelegatedActor,
+} from '../../../contract/intent/delegatedActor.ts';
 import { findCommonPerson, isLinkedKey, isSameUserName } from '../../identity/samePerson.ts';
 import { isSameActor } from '../../store/accounts/actorNames.ts';
 import { hasLink, type Person } from '../../store/accounts/personRepository.ts';
 import { parseStoredStrings } from '../../store/database/storedStrings.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
-import type { IntentActor } from '../intentActor.ts';
+import { type IntentActor, serverActorSuffix } from '../intentActor.ts';
 
 /** Determines who counts as the requester of an approval request, for the two-person rule. */
 
@@ -60,6 +64,26 @@ export function findCommonKeyHolder(
 ): Person | undefined {
   const approverNames = [approver.actor, ...approver.keyIssuers];
   return findCommonPerson(people, parseStoredStrings(request.key_issuers_json), approverNames);
+}
+
+/**
+ * Returns another person who may know the requester's key. It follows the chain of issuers, because the holder of an
+ * administrator's key can rotate it in the requester's name. A key that was issued on the server has no such person.
+ *
+ * @param issuer who issued or last rotated the key.
+ */
+export function findOtherKeyIssuer(
+  request: Pick<ApprovalRequestRecord, 'requested_by' | 'key_issuers_json'>,
+  issuer: string | null,
+  people: readonly Person[] = [],
+): string | undefined {
+  const holder = keyActorOf(request.requested_by);
+  const isHolder = (name: string): boolean =>
+    isSameActor(name, holder) ||
+    people.some((person) => isLinkedKey(person, name) && isLinkedKey(person, holder));
+  return [...(issuer === null ? [] : [issuer]), ...parseStoredStrings(request.key_issuers_json)].find(
+    (name) => !name.endsWith(serverActorSuffix) && !isHolder(name),
+  );
 }
 
 /** Whether an approver cannot be told apart from the requester, because only NetBox knows who that is. */

@@ -9,8 +9,9 @@ import { hasExecutor } from '../rolling/rollingExecutors.ts';
 import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
 import { parseSentRecord } from '../runs/sentRecord.ts';
-import { approvalNotice, decisionNotice } from './approvalNotice.ts';
-import { cleanupNotices, runningCopyNotices } from './testRestoreNotices.ts';
+import { type Requesters, requestNotices } from './requestNotices.ts';
+import { selfApprovalNotices } from './selfApprovalNotices.ts';
+import { runningCopyNotices } from './testRestoreNotices.ts';
 
 /** Derives the current notices from the store, so that a restart neither loses nor repeats one. */
 
@@ -20,19 +21,22 @@ const maxRemarks = 10;
 
 const unacknowledged = { guests: [], acknowledgement: null } satisfies Partial<Notice>;
 
+const unknownRequesters: Requesters = { canSelfApprove: async () => false, wasAlone: async () => false };
+
 interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'runs' | 'restoreTests'> {
+  readonly audit: Pick<Store['audit'], 'list'>;
   readonly leases: Pick<Store['leases'], 'isHeld'>;
 }
 
 /** Lists the notices of all clusters. Rejects if the store fails. */
 export async function listNotices(
-  { approvalRequests, rolling, runs, restoreTests, leases }: NoticeSources,
+  { approvalRequests, rolling, runs, restoreTests, leases, audit }: NoticeSources,
   nowMs: number,
+  requesters = unknownRequesters,
 ): Promise<Notice[]> {
-  const requests = await approvalRequests.listPending();
-  const decisions = await approvalRequests.listChangedSince(nowMs - eventLifetimeMs);
-  const updates = await rolling.listSince(nowMs - eventLifetimeMs);
-  const outages = await runs.listOutagesSince(nowMs - eventLifetimeMs);
+  const sinceMs = nowMs - eventLifetimeMs;
+  const updates = await rolling.listSince(sinceMs);
+  const outages = await runs.listOutagesSince(sinceMs);
   const updateNotices = await Promise.all(
     updates.map(async (run) => {
       if (run.ended_at_ms !== null) return endNotice(run, run.ended_at_ms);
@@ -40,18 +44,9 @@ export async function listNotices(
     }),
   );
   return [
-    ...requests.filter((request) => request.is_test_copy === 0).map(approvalNotice),
-    ...(await cleanupNotices(
-      runs,
-      requests.filter((request) => request.is_test_copy === 1),
-    )),
+    ...(await requestNotices({ approvalRequests, runs }, requesters, sinceMs, nowMs)),
+    ...(await selfApprovalNotices(audit, sinceMs)),
     ...(await runningCopyNotices({ runs, restoreTests }, nowMs)),
-    // The deletion of a test copy is reported only if it has a problem.
-    ...decisions
-      .filter(
-        ([request]) => request.is_test_copy === 0 || request.state === 'failed' || request.warning !== null,
-      )
-      .flatMap(([request, step]) => decisionNotice(request, step)),
     ...updateNotices.flat(),
     ...outages.flatMap(unsafeOutageNotice),
   ];

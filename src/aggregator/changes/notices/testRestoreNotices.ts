@@ -13,10 +13,15 @@ const maxListedProblems = 3;
 /** How long stopping a copy may take. */
 const stopGraceMs = 60_000;
 
-/** Returns one notice for each run that has ended or paused, and has left these pending requests. */
+/**
+ * Returns one notice per audience for each run that has ended or paused, and has left these pending requests.
+ *
+ * @param inProgress the requests that their requester may still finish at once.
+ */
 export async function cleanupNotices(
   runs: Store['runs'],
   pending: readonly AnyRequestRecord[],
+  inProgress: ReadonlySet<number>,
 ): Promise<Notice[]> {
   const notices: Notice[] = [];
   for (const [uuid, requests] of groupBy(pending, (request) => request.run_uuid ?? '')) {
@@ -28,7 +33,7 @@ export async function cleanupNotices(
     const problems = tests.filter(({ outcome }) => outcome !== 'done');
     // The ID must stay the same while the requests are decided one by one.
     const id = Math.min(oldest.id, ...tests.flatMap((test) => test.deletion_request_id ?? []));
-    notices.push({
+    const notice: Notice = {
       ...approvalNotice({ ...oldest, id }),
       subject: oldest.cluster,
       summary: messages.testCopiesWaiting({ count: requests.length }),
@@ -39,6 +44,16 @@ export async function cleanupNotices(
       ),
       nextStep: messages.testCopiesNextStep({ id: oldest.id }),
       guests: requests.flatMap((request) => approvalNotice(request).guests),
+    };
+    notices.push({ ...notice, audience: 'programs' });
+    if (requests.every((request) => inProgress.has(request.id))) continue;
+    const count = requests.length;
+    const hasPassed = tests.length > 0 && problems.length === 0;
+    notices.push({
+      ...notice,
+      ...(hasPassed && { severity: 'info', summary: messages.testCopiesOfPassedTests({ count }) }),
+      ...(count === 1 && { nextStep: messages.testCopyNextStep({ id: oldest.id }) }),
+      audience: 'people',
     });
   }
   return notices;

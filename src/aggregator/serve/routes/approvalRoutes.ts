@@ -43,6 +43,7 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
       actor: actorOf(request, record.cluster),
       settings: await intent.settings(),
       cluster: intent.clusterOf(record.cluster),
+      nowMs: intent.clock.now(),
     });
 
   registrar.route(

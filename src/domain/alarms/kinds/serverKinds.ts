@@ -140,13 +140,20 @@ export const backupServerKinds = {
 export const noticeKinds = {
   approvalWaiting: {
     name: 'Approval waiting',
-    description: 'An approval request is waiting for a decision.',
-    severities: ['warning'],
+    description:
+      'An approval request is waiting for a decision. In chat, mail and push channels, it is info for the copies of a passed test restore.',
+    severities: ['info', 'warning'],
   },
   approvalUpdated: {
     name: 'Approval request updated',
     description: 'An approval request was approved, rejected, withdrawn or executed, or it has expired.',
     severities: ['info', 'warning'],
+  },
+  selfApprovalEnabled: {
+    name: 'Self-approval turned on',
+    description:
+      'An administrator has allowed self-approval. Only chat, mail and push channels get this notice.',
+    severities: ['warning'],
   },
   rollingUpdateWaiting: {
     name: 'Manual step waiting',

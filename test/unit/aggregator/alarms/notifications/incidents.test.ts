@@ -477,6 +477,22 @@ describe('the messages about an incident', () => {
     }
   });
 
+  for (const [type, subject] of [
+    ['ntfy', 'people'],
+    ['webhook', 'programs'],
+  ] as const)
+    it(`include only the notices for ${subject} in a channel of the type ${type}`, async () => {
+      await start({ type, clusters: ['prod'] });
+      fleet.notices = (['people', 'programs'] as const).map((audience) => ({
+        ...nodeAlarm(audience),
+        kind: 'selfApprovalEnabled',
+        cluster: null,
+        audience,
+      }));
+      await clock.advance(30_000);
+      assert.deepEqual(channel.lines, [`started selfApprovalEnabled ${subject}`]);
+    });
+
   it('report a waiting approval request, and its end', async () => {
     await start();
     const request = {
