@@ -15,6 +15,8 @@ const firstReleases = {
   dismissalDuration: '0.8.0',
   /** `unknown_owner` in a request for volumes. */
   unknownOwner: '0.9.0',
+  /** `delete_copy` in the options of a test restore. */
+  deleteTestCopy: '0.9.0',
 } as const;
 
 export type ServerFeature = keyof typeof firstReleases;

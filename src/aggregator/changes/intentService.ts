@@ -132,6 +132,7 @@ export class IntentService {
       findActorByKey: options.findActorByKey ?? (() => Promise.resolve(null)),
       requestCopies: (...args) => this.approvals.requestCopies(...args),
       requestDeletion: (...args) => this.approvals.request(...args),
+      finishRequest: (...args) => this.executor.approveAndExecute(...args),
     });
     this.approvers = new ApproverCheck({
       ...shared,

@@ -26,6 +26,12 @@ export const testRestoreOptionsSchema = lazyStrictObject(() => ({
   drill: z
     .strictObject({ start: z.boolean(), order: z.number(), delay_seconds: z.number().min(0) })
     .optional(),
+  delete_copy: z
+    .boolean()
+    .optional()
+    .describe(
+      "If the test passes and its copy is unused, approves and executes the copy's deletion request in the caller's name. That needs self-approval; otherwise the request waits.",
+    ),
   agent_timeout_seconds: z.number().int().min(1).max(maxAgentTimeoutSeconds).optional(),
 }));
 export type TestRestoreOptions = z.output<typeof testRestoreOptionsSchema>;

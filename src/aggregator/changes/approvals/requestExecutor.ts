@@ -114,6 +114,22 @@ export class RequestExecutor {
     return this.#claimAndSend(record, cluster, execution, (entry) => actorEntry(actor, entry));
   }
 
+  /** Approves and executes a request for an actor who agreed to that earlier, and returns it once it has ended. */
+  async approveAndExecute(
+    id: number,
+    actor: IntentActor,
+    target: RequestConfirmation,
+  ): Promise<AnyRequestRecord> {
+    const { requests } = this.#options;
+    const current = await actor.refresh();
+    if (current === null)
+      throw new ChangeRejectedError(403, 'key_revoked', approvalRequestMessages.cannotDecide());
+    await requests.approve(id, current, target);
+    await this.execute(id, current, target);
+    await this.waitUntilSettled(id);
+    return requests.find(id);
+  }
+
   /**
    * Resumes an execution that a stopped aggregator did not send, once no temporary blocker remains. Any other blocker
    * ends the execution and leaves the request approved, with the reason.

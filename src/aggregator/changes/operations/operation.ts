@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
@@ -82,6 +83,11 @@ export interface FollowUpContext extends TaskContext {
     releaseWorker(): readonly RunItemRecord[];
     /** Requests the deletion of a test copy in the user's name, and returns its ID. Rejects with `ChangeRejectedError`. */
     requestDeletion(guest: GuestAddress, reason: string): Promise<number>;
+    /** Approves and executes that request in the user's name. Rejects with `ChangeRejectedError`. */
+    finishDeletion(
+      id: number,
+      guest: GuestAddress,
+    ): Promise<Pick<AnyRequestRecord, 'state' | 'error' | 'warning'>>;
   } | null;
 }
 

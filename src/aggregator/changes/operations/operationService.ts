@@ -51,6 +51,7 @@ import { operationByName } from './operationRegistry.ts';
 import {
   checkFurtherCall,
   executeOperationStep,
+  type FinishRequest,
   type RequestDeletion,
   recoverStep,
   stepIdOf,
@@ -71,6 +72,7 @@ export interface OperationServiceOptions {
   readonly store: IntentStore;
   readonly findActorByKey: ActorLookup;
   readonly requestDeletion: RequestDeletion;
+  readonly finishRequest: FinishRequest;
   readonly requestCopies: (cluster: IntentCluster, actor: IntentActor, drill: DrillCopies) => Promise<void>;
   readonly journal: AuditJournal;
   readonly settings: ReadIntentSettings;

@@ -8,6 +8,7 @@ import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { RenewedLease } from '../../store/renewedLease.ts';
+import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import type { ChangeResult } from '../changeResult.ts';
@@ -42,6 +43,7 @@ export interface StepOptions extends RunControl, CheckOptions {
   readonly taskRunner: TaskRunner;
   readonly vmids: VmidAllocator;
   readonly requestDeletion: RequestDeletion;
+  readonly finishRequest: FinishRequest;
   /** The lease on the operation's shared list. */
   readonly listLease: RenewedLease | null;
 }
@@ -52,6 +54,13 @@ export type RequestDeletion = (
   actor: IntentActor,
   request: GuestAddress & { readonly reason: string; readonly runUuid: string; readonly isTestCopy: boolean },
 ) => Promise<{ readonly id: number }>;
+
+/** Approves and executes a request with the usual checks, and returns it in its final state. */
+export type FinishRequest = (
+  id: number,
+  actor: IntentActor,
+  guest: GuestAddress,
+) => Promise<AnyRequestRecord>;
 
 class OutdatedCheckError extends Error {}
 
@@ -173,6 +182,10 @@ function liveFollowUp(
       );
       await update({ deletion_request_id: id });
       return id;
+    },
+    async finishDeletion(id, guest) {
+      await options.assertOwnership();
+      return options.finishRequest(id, actor, guest);
     },
   };
 }

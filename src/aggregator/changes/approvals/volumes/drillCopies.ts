@@ -20,7 +20,15 @@ import { copyRequestMessages as messages } from './volumeRequestMessages.ts';
 /** Records and checks the copies of a drill, which one request deletes. */
 
 /** The tasks that show that a copy was put to use. */
-const useTypes = ['qmstart', 'vzstart', 'qmsnapshot', 'vzsnapshot', 'qmigrate', 'vzmigrate', 'vzmount'];
+export const useTypes = [
+  'qmstart',
+  'vzstart',
+  'qmsnapshot',
+  'vzsnapshot',
+  'qmigrate',
+  'vzmigrate',
+  'vzmount',
+];
 
 /** Serializes a copy's volumes and its latest snapshot, which its own test never changes. */
 export function contentsOf(settings: Readonly<Record<string, string>>): string {

@@ -4,6 +4,7 @@ import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { inspectBackup } from '../../restore/inspectBackup.ts';
 import { withBridges } from '../../restore/restoreCall.ts';
 import { testRestoreBlocker, testRestoreCall } from '../../restore/testRestoreFindings.ts';
+import { testRestoreMessages } from '../../restore/testRestoreMessages.ts';
 import type { Operation } from '../operation.ts';
 import { finishRestoreTest } from '../testRestore/finishRestoreTest.ts';
 import { type NewGuestSubject, restore } from './restore.ts';
@@ -14,6 +15,8 @@ export const testRestore: Operation<NewGuestSubject, TestRestoreOptions> = {
   notes: async () => [],
   recoveryHint: () => null,
   async blocker({ vmid, node }, options, api, users = []) {
+    if (options.delete_copy === true && options.drill !== undefined)
+      return { code: 'invalid_options', message: testRestoreMessages.drillCopiesStay() };
     const probe = new ClusterProbe(api);
     const backup = await inspectBackup(api, probe, node, options.backup);
     if ('code' in backup) return backup;

@@ -27,6 +27,8 @@ export interface TestProgress extends Pick<RestoreTest, 'stage' | 'hasFailed' | 
   readonly waitedMs?: number;
   /** What was not checked, although the test passed. */
   readonly remark?: string;
+  /** The settings with which the copy was started. */
+  readonly startedWith?: CopyState['settings'];
 }
 
 type LiveContext = FollowUpContext & { readonly live: NonNullable<FollowUpContext['live']> };
@@ -74,7 +76,13 @@ export async function bootCopy(
     if (status !== 'succeeded')
       return { ...progress, hasFailed: true, problem: messages.startFailed({ reason: message }) };
 
-    progress = { ...progress, stage: 'started', reachedAtMs: clock.now(), waitedMs };
+    progress = {
+      ...progress,
+      stage: 'started',
+      reachedAtMs: clock.now(),
+      waitedMs,
+      startedWith: state.settings,
+    };
     if (drill !== undefined) await live.record({ nextStartMs: clock.now() + drill.delay_seconds * 1000 });
     progress = {
       ...progress,

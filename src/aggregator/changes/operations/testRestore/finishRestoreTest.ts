@@ -11,7 +11,6 @@ import { readSavedContent } from '../../../collect/backups/backupEvidence.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
 import { hasCopySettings } from '../../../collect/testCopies/copyMark.ts';
 import { readCopy } from '../../approvals/volumes/drillCopies.ts';
-import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { type ChangeResult, changeResult } from '../../changeResult.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { inspectBackup } from '../../restore/inspectBackup.ts';
@@ -21,8 +20,9 @@ import { listRunningTasks } from '../../tasks/listTasks.ts';
 import { stop } from '../definitions/power.ts';
 import type { FollowUpContext } from '../operation.ts';
 import { bootCopy, type TestProgress } from './bootCopy.ts';
+import { cleanUpCopy } from './cleanUpCopy.ts';
 import { recordBackup } from './recordBackup.ts';
-import { type CopyState, TestAbortedError, TestCopy } from './testCopy.ts';
+import { TestAbortedError, TestCopy } from './testCopy.ts';
 
 /** Continues a test restore after its restore task: boots the copy, stops it, stores the result, and requests the deletion. */
 
@@ -79,7 +79,12 @@ export async function finishRestoreTest(
   const label = guestLabel({ kind: item.kind, vmid: item.vmid });
   const cleanup =
     stopFailure === null
-      ? state && (await requestDeletion(state, original.label, context))
+      ? state &&
+        (await cleanUpCopy(
+          state,
+          { original: original.label, progress, isDeletionAgreed: options.delete_copy === true },
+          context,
+        ))
       : messages.notStopped({ copy: label, reason: stopFailure });
   if (stage === 'failed' || stage === 'unknown') {
     const message = joinSentences(
@@ -202,26 +207,4 @@ async function saveResult(
   } catch {
     return false;
   }
-}
-
-/** Only an approved request deletes the copy. Returns a sentence about the next step. */
-async function requestDeletion(
-  { guest, settings }: CopyState,
-  original: string,
-  { live }: FollowUpContext,
-): Promise<string> {
-  const { vmid, kind, node } = guest;
-  const copy = guestLabel({ kind, vmid });
-  if (!hasCopySettings(vmid, settings)) return messages.notTheCopy({ guest: copy });
-  try {
-    const id = await live?.requestDeletion(
-      { vmid, kind, node },
-      messages.deletionReason({ guest: original }).slice(0, 255),
-    );
-    if (id !== undefined) return messages.deletionRequested({ id, copy });
-  } catch (error) {
-    // The user may lack the permission to request a deletion.
-    if (!(error instanceof ChangeRejectedError)) throw error;
-  }
-  return messages.deleteCopy({ copy });
 }
