@@ -4,6 +4,11 @@ import { dayMs } from '../base/units.ts';
 import { clusterListSchema } from '../contract/access/accessSchemas.ts';
 import { expandRoles, roleListSchema, roles } from '../contract/access/roles.ts';
 import {
+  addsKeyHolder,
+  strictApprovalsMessages as strict,
+  strictApprovalsSetting,
+} from '../contract/access/strictApprovals.ts';
+import {
   actorSchema,
   permissionListSchema,
   permissions,
@@ -11,7 +16,15 @@ import {
 } from '../contract/intent/permissions.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
-import { collect, createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
+import {
+  collect,
+  createCommand,
+  helpSection,
+  parseOptions,
+  printNotes,
+  UsageError,
+  warn,
+} from './commandLine.ts';
 import { loadStoreConfig, readConfigFile, requireClusters, warnAboutUnknownClusters } from './configFile.ts';
 import { commandLineActor, withStore } from './withStore.ts';
 
@@ -52,9 +65,21 @@ export async function runKeysCommand(args: readonly string[]): Promise<number> {
   const file = readConfigFile(command.config);
   const clusters = command.clusters ?? [];
   requireClusters(command.config, file, clusters);
-  const output = await withStore(loadStoreConfig(command.config), async (store) => {
+  const config = loadStoreConfig(command.config);
+  const output = await withStore(config, async (store) => {
     await warnAboutUnknownClusters(file, clusters, store);
-    return command.run(store, store.clock.now(), warn);
+    const before = await store.keys.list();
+    const text = await command.run(store, store.clock.now(), warn);
+    const added = (await store.keys.list()).find((key) => !before.some(({ id }) => id === key.id));
+    const existing = [...config.apiKeys, ...before.filter((key) => isUsable(key, store.clock.now()))];
+    if (!config.approvals.strict && added !== undefined && addsKeyHolder(added, existing))
+      printNotes(
+        strict.offer(),
+        strict.instructions(),
+        ...strictApprovalsSetting.split('\n'),
+        strict.effect(),
+      );
+    return text;
   });
   process.stdout.write(output);
   return 0;

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
 import type { AccessList } from '../../client/accessClient.ts';
+import { countKeyHolders } from '../../contract/access/strictApprovals.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { LineFact, PageBlock, PageInput } from '../../contract/page.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -10,6 +11,7 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { accessMessages as messages } from './accessMessages.ts';
 import { type AccessAction, accessActions, accessTables } from './accessTables.ts';
+import { activeKeys } from './activeKeys.ts';
 import {
   approvalSection,
   type ClusterRights,
@@ -120,7 +122,11 @@ function unownedKeyBanners(keys: AccessList['unownedApproverKeys']): PageContent
 function buildBlocks({ cluster, rules, list, me }: AccessState, filter: string): PageBlock[] {
   const tables = list === null ? [] : accessTables(list, me, filter);
   if (filter.trim() !== '') return tables;
-  return [...(cluster === null ? [] : [clusterSection(cluster, me)]), approvalSection(rules, me), ...tables];
+  return [
+    ...(cluster === null ? [] : [clusterSection(cluster, me)]),
+    approvalSection(rules, me, countKeyHolders(activeKeys(list))),
+    ...tables,
+  ];
 }
 
 function summarize({ list, me }: AccessState): string {
@@ -128,9 +134,5 @@ function summarize({ list, me }: AccessState): string {
     return messages.ownRoles({
       roles: describeGrants(me.grants ?? [{ ...me, clusters: me.clusters ?? null }]),
     });
-  const { sessions, keys, configured_keys: configured } = list;
-  return messages.summary({
-    sessions: sessions.length,
-    keys: keys.filter((key) => key.is_active).length + configured.length,
-  });
+  return messages.summary({ sessions: list.sessions.length, keys: activeKeys(list).length });
 }

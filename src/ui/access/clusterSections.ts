@@ -1,5 +1,6 @@
 import type { RightsCheck } from '../../contract/access/clusterAccess.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
+import { strictApprovalsMessages } from '../../contract/access/strictApprovals.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { Block, LineFact, ListRow, PageBlock, Span } from '../../contract/page.ts';
@@ -21,6 +22,7 @@ export const settingActions = [
   'protect',
   'changeRules',
   'createKey',
+  'explainStrict',
 ] as const;
 export type SettingAction = (typeof settingActions)[number];
 
@@ -94,7 +96,8 @@ export function clusterSection({ id, key, name, protection, checks }: ClusterRig
 }
 
 /** Builds the section with the approval rules of the aggregator. */
-export function approvalSection(rules: readonly LineFact[], me: Me): PageBlock {
+export function approvalSection(rules: readonly LineFact[], me: Me, keyHolderCount: number): PageBlock {
+  const offersStrict = !me.strict_approvals && keyHolderCount > 1;
   return section(
     'approvals',
     messages.approvalRules(),
@@ -103,8 +106,12 @@ export function approvalSection(rules: readonly LineFact[], me: Me): PageBlock {
       facts: rules,
     },
     me.strict_approvals ? text([{ muted: messages.strictApprovals() }]) : null,
+    offersStrict ? text([{ muted: strictApprovalsMessages.offer() }]) : null,
     me.permissions.includes('admin') && me.clusters == null
-      ? buttons(pageButton('changeRules', messages.changeRules()))
+      ? buttons(
+          pageButton('changeRules', messages.changeRules()),
+          ...(offersStrict ? [pageButton('explainStrict', strictApprovalsMessages.showHow())] : []),
+        )
       : null,
   );
 }

@@ -1,24 +1,32 @@
 import { joinSentences } from '../../../base/text.ts';
 import { dayMs } from '../../../base/units.ts';
-import type { IssuedKey } from '../../../client/accessClient.ts';
+import type { AccessList, IssuedKey } from '../../../client/accessClient.ts';
 import { hasPermission } from '../../../contract/access/grants.ts';
 import { ownerPermissions } from '../../../contract/access/rolePermissions.ts';
 import { roles } from '../../../contract/access/roles.ts';
+import { addsKeyHolder } from '../../../contract/access/strictApprovals.ts';
 import type { KeyRow, Me } from '../../../contract/intent/identity.ts';
 import { actorSchema } from '../../../contract/intent/permissions.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
 import { accessMessages as messages } from '../../access/accessMessages.ts';
+import { activeKeys } from '../../access/activeKeys.ts';
 import type { Host } from '../../host/host.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
 import { callServer } from '../pickServer.ts';
+import { offerStrictApprovals } from './offerStrictApprovals.ts';
 
 /** Creates and rotates API keys, and shows each secret once. */
 
 const lifetimesInDays = [undefined, 30, 90, 365];
 
 /** Asks for a key's user, roles, clusters and lifetime, and creates it. */
-export async function createKey({ host, model }: FlowContext, server: Server, me: Me): Promise<void> {
+export async function createKey(
+  { host, model }: FlowContext,
+  server: Server,
+  me: Me,
+  list: AccessList | null,
+): Promise<void> {
   const title = messages.createKeyTitle();
   const actor = await host.input({
     title,
@@ -60,6 +68,7 @@ export async function createKey({ host, model }: FlowContext, server: Server, me
     }),
   );
   await showKey(host, key, approvalLimit(key, me));
+  if (!me.strict_approvals && addsKeyHolder(key, [me, ...activeKeys(list)])) void offerStrictApprovals(host);
 }
 
 /** Replaces a key's secret. If it is the caller's own key, this window continues with the new one. */
