@@ -9,6 +9,7 @@ import {
 } from '../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { toWire } from '../../contract/wireNames.ts';
+import { keyIssuerNotes } from '../../ui/approvals/keyIssuerNotes.ts';
 import {
   approvalBlocker,
   approveConfirmation,
@@ -24,16 +25,18 @@ import { permissionFor, requestResultText } from '../../ui/changes/approvalReque
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { actionMessagesOf, dataLossWarning } from '../../ui/changes/requestActions.ts';
 import { requestGuestLabel } from '../../ui/changes/requestGuestLabel.ts';
+import { approvalCommandMessages } from '../../ui/flows/approvals/approvalCommandMessages.ts';
 import { targetOf } from '../../ui/flows/approvals/requestExecution.ts';
 import { retentionRows } from '../../ui/text/retentionText.ts';
-import { CommandError, printNotes } from '../commandLine.ts';
+import { CommandError, printNotes, UnknownAnswerError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { trackChange } from './executeRun.ts';
-import { type CommonOptions, defineCommand, parseId } from './operatorCommand.ts';
+import { type CommonOptions, defineCommand, parseId, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
+import { finishesAtOnce } from './selfApproval.ts';
 import { tableLines } from './table.ts';
 
 /** The commands that list, approve, reject and execute approval requests. */
@@ -79,9 +82,17 @@ export const approveCommand = defineCommand(
   },
 );
 
-export const executeCommand = defineCommand(
-  (command) => command.argument('<ID>').option('--confirm <NAME>', messages.confirmOption()),
+export const executeCommand = defineCommand<{ readonly confirm?: string }>(
+  (command) => withSelfApprove(command.argument('<ID>').option('--confirm <NAME>', messages.confirmOption())),
   async (server, [id = ''], options) => {
+    const current = await server.approvalRequest(parseId(id));
+    const isOwnPending = current.state === 'pending' && current.requested_by === (await server.me()).actor;
+    // A script's --confirm has never approved a request.
+    const isScripted = options.confirm !== undefined && options.selfApprove === undefined;
+    if (isOwnPending && !isScripted && (await finishesAtOnce(server, current.cluster ?? '', options))) {
+      await confirmDecision(server, id, 'execute', options, 'approve');
+      return printExecution(options, await approveAndExecute(server, current));
+    }
     const request = await confirmDecision(server, id, 'execute', options);
     return printExecution(options, await execute(server, request));
   },
@@ -123,14 +134,69 @@ export async function requestInstead(
   input: ApprovalRequestInput,
   options: CommonOptions,
 ): Promise<number> {
-  const detail = dataLossWarning(await server.previewRequest(input), systemClock.now());
+  const preview = await server.previewRequest(input);
+  if (await finishesAtOnce(server, preview.cluster ?? '', options))
+    return printExecution(options, await finishRequest(server, await server.requestApproval(input), options));
+  const detail = dataLossWarning(preview, systemClock.now());
   await confirm({ kind: 'modal', title: messages.requestInstead(), detail, button: '' }, options);
   printRequest(options, await server.requestApproval(input), [detail]);
   return exitCodes.incomplete;
 }
 
-function printExecution(options: CommonOptions, result: ApprovalRequest): number {
+/**
+ * Shows the preview of a request that the command has just created, takes one confirmation, and approves and executes
+ * it. This works for every action. Otherwise the request is withdrawn, unless a user at a terminal keeps it open.
+ */
+export async function finishRequest(
+  server: ServerConnection,
+  request: ApprovalRequest,
+  options: CommonOptions,
+): Promise<ApprovalRequest> {
+  const { id } = request;
+  const { selfApprove } = options;
+  let isConfirmed = false;
+  try {
+    await confirmDecision(server, String(id), 'execute', { selfApprove }, 'approve');
+    isConfirmed = true;
+    return await approveAndExecute(server, request);
+  } catch (error) {
+    const isRefused = error instanceof CommandError || error instanceof ServerRejectionError;
+    // The execution may have started.
+    if (!isRefused || error instanceof UnknownAnswerError) throw error;
+    if (!isConfirmed && selfApprove === undefined && (await asksToKeep(id, error.message))) return request;
+    printNotes(
+      await server.rejectRequest(id, approvalCommandMessages.withdrawn()).then(
+        () => messages.requestWithdrawn({ id }),
+        () => messages.requestLeftOpen({ id }),
+      ),
+    );
+    throw error;
+  }
+}
+
+function asksToKeep(id: number, reason: string): Promise<boolean> {
+  return confirm({ kind: 'modal', title: reason, detail: messages.keepRequest({ id }), button: '' }, {}).then(
+    () => true,
+    () => false,
+  );
+}
+
+async function approveAndExecute(
+  server: ServerConnection,
+  request: ApprovalRequest,
+): Promise<ApprovalRequest> {
+  if (request.state === 'pending') await server.approveRequest(request.id, targetOf(request));
+  return execute(server, request);
+}
+
+/** Prints the result of an execution, and returns its exit code. */
+export function printExecution(options: CommonOptions, result: ApprovalRequest): number {
   printRequest(options, result);
+  return exitCodeOfRequest(result);
+}
+
+/** Returns the exit code for a request whose execution has ended. */
+export function exitCodeOfRequest(result: ApprovalRequest): number {
   if (result.outcome === 'unknown') return exitCodes.unknown;
   return result.state === 'succeeded' ? exitCodes.ok : exitCodes.incomplete;
 }
@@ -138,8 +204,7 @@ function printExecution(options: CommonOptions, result: ApprovalRequest): number
 /** A refusal does not keep the other copies from being deleted. */
 async function deleteCopy(server: ServerConnection, request: ApprovalRequest): Promise<ApprovalRequest> {
   try {
-    if (request.state === 'pending') await server.approveRequest(request.id, targetOf(request));
-    const result = await execute(server, request);
+    const result = await approveAndExecute(server, request);
     if (result.outcome !== 'done') printNotes(requestResultText(result));
     return result;
   } catch (error) {
@@ -202,11 +267,15 @@ async function confirmDecision(
   if (refusal !== null) throw new CommandError(refusal);
   // The prompt for executing already includes the warning.
   printNotes(...volumeTable(request), ...(decision === 'approve' ? details : losses));
-  await confirm(
-    (decision === 'approve' ? approveConfirmation : executeConfirmation)(request, systemClock.now()),
-    options,
-    '--confirm',
+  if (decision !== firstStep) printNotes(...keyIssuerNotes(request));
+  const confirmation = (decision === 'approve' ? approveConfirmation : executeConfirmation)(
+    request,
+    systemClock.now(),
   );
+  const names = options.selfApprove;
+  const name =
+    names?.find((each) => confirmation.kind === 'typed' && each === confirmation.expected) ?? names?.[0];
+  await confirm(confirmation, name === undefined ? options : { confirm: name }, '--confirm');
   return request;
 }
 
@@ -221,6 +290,7 @@ export function printRequest(
     '',
     ...volumeTable(request),
     requestResultText(request),
+    ...keyIssuerNotes(request),
     ...(request.state === 'approved' && request.expires_at !== null
       ? [
           messages.executeWithin({

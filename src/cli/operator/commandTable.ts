@@ -78,6 +78,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('approve', async () => (await import('./approvalCommands.ts')).approveCommand),
   entry('reject', async () => (await import('./approvalCommands.ts')).rejectCommand),
   entry('execute', async () => (await import('./approvalCommands.ts')).executeCommand),
+  entry('selfApproval', async () => (await import('./selfApprovalCommand.ts')).selfApprovalCommand),
   entry('deleteTestCopies', async () => (await import('./approvalCommands.ts')).deleteTestCopiesCommand),
   entry('completion', async () =>
     (await import('./completionCommand.ts')).createCompletionCommand(operatorCommands),

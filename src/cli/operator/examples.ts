@@ -12,7 +12,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   storages: ['', '--cluster prod'],
   guests: ['is:down tag:web', 'node:px-04 is:running', '10.0.0.5'],
   show: ['web-1', '101 --cluster lab --json'],
-  'test-restore': ['db-01', 'web-1 web-2 --storage scratch --yes'],
+  'test-restore': ['db-01', 'web-1 web-2 --storage scratch --delete-copy --yes'],
   restore: ['db-01 --disconnect-network --start', '105 --cluster prod --dry-run'],
   recover: [
     '--cluster home',
@@ -69,7 +69,8 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   approvals: ['', '12'],
   approve: ['12'],
   reject: ['12 --reason needed'],
-  execute: ['12'],
+  execute: ['12', '12 --self-approve old-wiki'],
+  'self-approval': ['', 'on'],
   'delete-test-copies': ['12'],
   completion: ['bash'],
 };

@@ -7,14 +7,15 @@ import { printNotes } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
-import { printRequest } from './approvalCommands.ts';
+import { finishRequest, printExecution, printRequest } from './approvalCommands.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { finishesAtOnce } from './selfApproval.ts';
 import { tableLines } from './table.ts';
 
 /** Requests the changes of backup jobs that need approval. */
 
-/** Shows a preview, and creates its request. The exit code says that the change has not been made. */
+/** Shows a preview, and creates its request. Unless it is finished at once, the exit code says that nothing has changed. */
 export async function requestJobChange(
   server: ServerConnection,
   cluster: string,
@@ -22,15 +23,16 @@ export async function requestJobChange(
   preview: RetentionPreview,
   options: CommonOptions & { readonly reason?: string },
 ): Promise<number> {
-  printNotes(...describePreview(preview), ...(options.asRoot ? [messages.noRootRetention()] : []));
-  if (preview.blocker !== null || options.asRoot) return exitCodes.blocked;
-  await confirm({ kind: 'modal', title: messages.requestInstead(), detail: '', button: '' }, options);
   const change = { ...input, retention: preview.retention ?? undefined };
   const body = { cluster, change, reason: options.reason };
-  printRequest(
-    options,
-    await server.call(intentRoutes.createRetentionRequest, { body, timeoutMs: longTimeoutMs }),
-  );
+  const create = () => server.call(intentRoutes.createRetentionRequest, { body, timeoutMs: longTimeoutMs });
+  const isBlocked = preview.blocker !== null || options.asRoot;
+  if (!isBlocked && (await finishesAtOnce(server, cluster, options)))
+    return printExecution(options, await finishRequest(server, await create(), options));
+  printNotes(...describePreview(preview), ...(options.asRoot ? [messages.noRootRetention()] : []));
+  if (isBlocked) return exitCodes.blocked;
+  await confirm({ kind: 'modal', title: messages.requestInstead(), detail: '', button: '' }, options);
+  printRequest(options, await create());
   return exitCodes.incomplete;
 }
 

@@ -1,11 +1,12 @@
 import type { Command } from 'commander';
+import { isReplicaAction } from '../../contract/intent/replicaActions.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { actsOn, type OperationName, operations } from '../../contract/operate/operations.ts';
 import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
 import { UsageError } from '../commandLine.ts';
 import { planGuestSteps, resolveGuests } from './guestCommands.ts';
 import { addOperationFlags, readOperationFlags, requireValidOptions } from './operationFlags.ts';
-import { defineCommand, type OperatorCommand, withRunOptions } from './operatorCommand.ts';
+import { defineCommand, type OperatorCommand, withRunOptions, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { runSteps } from './runSteps.ts';
 
@@ -20,6 +21,7 @@ export function operationCommand(operation: OperationName): OperatorCommand {
         command.option('--accept-risks', messages.outageRisksOption());
       if (operation === 'create_backup_job')
         command.option('--auto-retention', messages.autoRetentionOption());
+      if (operation === 'create_backup_job' || isReplicaAction(operation)) withSelfApprove(command);
       return withRunOptions(command.option('--as-root', messages.asRootOption()));
     },
     async (server, args, given) => {

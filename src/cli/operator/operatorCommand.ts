@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { toSentence } from '../../base/text.ts';
 import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
-import { CommandError, createCommand, parseOptions, UsageError } from '../commandLine.ts';
+import { CommandError, collect, createCommand, parseOptions, UsageError } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { type ServerConnection, withServer } from '../serverConnection.ts';
 import { addServerOptions, type ServerOptions } from '../serverOptions.ts';
@@ -35,6 +35,8 @@ export interface CommonOptions extends ServerOptions {
   readonly yes?: true;
   readonly dryRun?: true;
   readonly asRoot?: true;
+  /** The typed confirmations of the requests to finish at once. */
+  readonly selfApprove?: readonly string[];
 }
 
 /** Creates a command whose help ends with its examples. */
@@ -101,6 +103,11 @@ export function withCluster(command: Command): Command {
 /** Adds `--yes`. */
 export function withYes(command: Command): Command {
   return command.option('--yes', messages.yesOption());
+}
+
+/** Adds `--self-approve` to a command that can create a request. */
+export function withSelfApprove(command: Command): Command {
+  return command.option('--self-approve <NAME>', messages.selfApproveOption(), collect);
 }
 
 /** Adds `--dry-run`, `--cluster` and `--yes`. */

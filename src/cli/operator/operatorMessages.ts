@@ -100,6 +100,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   apply: 'plan and apply an intent document',
   approvals: 'list the open approval requests, or show one',
   approve: 'approve a request',
+  selfApproval: 'show or set whether users can approve their own requests',
   reject: 'reject a request',
   execute: 'execute an approved request',
   upload: 'upload an image or a template to a storage',
@@ -150,6 +151,25 @@ export const operatorMessages = defineMessages('cliOperator', {
   prunedBackupColumns: 'BACKUP,REMOVED BY RUN,DUE',
   requestInstead: 'This change needs approval. Create a request?',
   yesOption: 'do not ask for confirmation',
+  selfApproveOption:
+    'with self-approval, also approve and execute the request; NAME is what its confirmation asks you to type',
+  deleteCopyOption: 'with self-approval, delete each copy whose test passes, unless it was used',
+  deleteCopyUnsupported:
+    '{origin} cannot delete a copy with its test. Update it to 0.9.0 or later, or omit --delete-copy.',
+  selfApprovalRequired:
+    'Self-approval is off, so another person must approve this change. If you work alone, an administrator can run "proxbox self-approval on".',
+  selfApprovalForbidden:
+    'The configuration sets approvals.strict, so another person must approve this change.',
+  approverRoleRequired: 'Approving your own request requires the approver role. Ask an administrator for it.',
+  selfApprovalIsOn: 'Self-approval is on. Approvers can approve their own requests.',
+  selfApprovalIsOff: 'Self-approval is off. Every request needs a second person.',
+  selfApprovalQuestion: 'Allow self-approval on {origin}?',
+  selfApprovalEffect:
+    'An approver will be able to delete, roll back and overwrite data in every cluster without a second person.',
+  invalidSwitch: '"{text}" is not a setting of self-approval. Use "on" or "off".',
+  requestLeftOpen: 'Request {id} stays open. Run "proxbox execute {id}" to finish it.',
+  keepRequest: 'Answer "y" to keep request {id} open for later. Otherwise it will be withdrawn.',
+  requestWithdrawn: 'Request {id} was withdrawn.',
   confirmOption: 'type the confirmation here instead of at the prompt',
   previewOption: 'print the consequences without changing anything',
   noConsequences: 'No effect on failover, backups, replication or addresses is predicted.',

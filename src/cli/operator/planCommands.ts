@@ -2,19 +2,21 @@ import { Option } from 'commander';
 import { ServerRejectionError } from '../../client/apiCaller.ts';
 import { documentToDiffs } from '../../contract/intent/intentDocument.ts';
 import { type ClassifiedFinding, type PlanReply, planReplySchema } from '../../contract/intent/plan.ts';
+import type { IntentRun } from '../../contract/intent/run.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
+import { requestResultText } from '../../ui/changes/approvalRequestStates.ts';
 import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/changes/planText.ts';
 import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
 import { neededSecrets, withSecretValues } from '../../ui/plans/documentSecrets.ts';
 import { planDiagnostics, planWarnings } from '../../ui/plans/planDiagnostics.ts';
 import { serverConnectionMessages } from '../cliMessages.ts';
-import { CommandError, printLines, printNotes } from '../commandLine.ts';
+import { CommandError, printLines, printNotes, UnknownAnswerError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { executeRun } from './executeRun.ts';
-import { type CommonOptions, defineCommand, withYes } from './operatorCommand.ts';
+import { type CommonOptions, defineCommand, withSelfApprove, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import {
@@ -27,6 +29,7 @@ import {
 } from './planReport.ts';
 import { readDocument } from './readDocument.ts';
 import { readGuestSecrets } from './readGuestSecrets.ts';
+import { finishesAtOnce } from './selfApproval.ts';
 
 /** The commands that plan and apply an intent document. */
 
@@ -61,7 +64,7 @@ export const planCommand = defineCommand<PlanOptions & { readonly markdown?: tru
 
 export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
   (command) =>
-    withYes(command)
+    withSelfApprove(withYes(command))
       .option('--fail-on-warning', messages.failOnWarningOption())
       .addOption(failOnAdviceOption())
       .argument('<FILE>', messages.fileArgument()),
@@ -77,10 +80,57 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
       throw new CommandError(serverConnectionMessages.invalidReply({ server: server.origin }));
     printNotes(...planLines(plan, report.diffs));
     const diffs = withSecretValues(report.diffs, await readGuestSecrets(neededSecrets(plan, report.diffs)));
-    await confirm(applyConfirmation(plan, cluster, null, null), options);
-    return executeRun(server, options, (runUuid) => server.apply(cluster, { runUuid, diffs, planHash }));
+    const counts = countVerdicts(plan.verdicts);
+    const isAtOnce = counts.delete > 0 && (await finishesAtOnce(server, cluster, options));
+    // Deletions only become requests here, and each of those has its own confirmation.
+    if (!isAtOnce || counts.delete < countChanges(counts))
+      await confirm(applyConfirmation(plan, cluster, null, null), options);
+    const ended: { run?: IntentRun } = {};
+    const code = await executeRun(
+      server,
+      options,
+      (runUuid) => server.apply(cluster, { runUuid, diffs, planHash }),
+      {
+        onEnd(run) {
+          ended.run = run;
+        },
+      },
+    );
+    return isAtOnce && code === exitCodes.ok && ended.run
+      ? finishDeletions(server, ended.run, options)
+      : code;
   },
 );
+
+/** Finishes the requests of a run one by one. If one fails, the rest stay open. Standard output has only the run. */
+async function finishDeletions(
+  server: ServerConnection,
+  { run_uuid: runUuid, results }: IntentRun,
+  options: CommonOptions,
+): Promise<number> {
+  const { exitCodeOfRequest, finishRequest } = await import('./approvalCommands.ts');
+  const ids = results.flatMap((item) => item.deletion_request_id ?? []);
+  const remaining = [...ids];
+  try {
+    for (const id of ids) {
+      remaining.shift();
+      const request = await server.approvalRequest(id);
+      // An earlier request may be another person's, so this command neither approves nor withdraws it.
+      const result = request.run_uuid === runUuid ? await finishRequest(server, request, options) : request;
+      printNotes(requestResultText(result));
+      if (exitCodeOfRequest(result) !== exitCodes.ok) return exitCodeOfRequest(result);
+    }
+    return exitCodes.ok;
+  } catch (error) {
+    if (error instanceof UnknownAnswerError) throw error;
+    if (!(error instanceof CommandError || error instanceof ServerRejectionError)) throw error;
+    // The run has been applied, so the command is incomplete rather than failed.
+    printNotes(error.message);
+    return exitCodes.incomplete;
+  } finally {
+    printNotes(...remaining.map((id) => messages.requestLeftOpen({ id })));
+  }
+}
 
 /** Validates and plans a document, and prints its problems. */
 async function planFile(

@@ -7,7 +7,7 @@ import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { resolveGuests } from './guestCommands.ts';
 import { describePreview, requestJobChange } from './jobRequests.ts';
-import { defineCommand, withRunOptions } from './operatorCommand.ts';
+import { defineCommand, withRunOptions, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
 import { runSteps } from './runSteps.ts';
@@ -23,7 +23,7 @@ interface Options {
 /** The command that previews and changes the retention of a backup job. */
 export const setRetentionCommand = defineCommand<Options>(
   (command) =>
-    withRunOptions(command)
+    withSelfApprove(withRunOptions(command))
       .argument('<JOB>')
       .argument('[RETENTION]', messages.retentionArgument())
       .option('--enable', messages.enableJobOption())

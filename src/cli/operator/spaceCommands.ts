@@ -3,6 +3,7 @@ import { systemClock } from '../../base/clock.ts';
 import { formatAge } from '../../base/format.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import { longTimeoutMs, readServerFeature } from '../../client/apiCaller.ts';
+import type { VolumeRequestInput } from '../../contract/intent/approvalRequest.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type {
   DeletableVolume,
@@ -29,10 +30,12 @@ import {
 } from '../../ui/text/volumeText.ts';
 import { CommandError, printNotes, UsageError, wrapWords } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
-import { printRequest } from './approvalCommands.ts';
-import { defineCommand, withCluster } from './operatorCommand.ts';
+import type { ServerConnection } from '../serverConnection.ts';
+import { finishRequest, printExecution, printRequest } from './approvalCommands.ts';
+import { type CommonOptions, defineCommand, withCluster, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
+import { finishesAtOnce } from './selfApproval.ts';
 import { tableLines, terminalWidth } from './table.ts';
 import { clusterOfNodes } from './targets.ts';
 
@@ -81,7 +84,7 @@ export const freeSpaceCommand = defineCommand<Options>(
 
 export const deleteVolumesCommand = defineCommand<Options>(
   (command) =>
-    withStorage(command)
+    withSelfApprove(withStorage(command))
       .argument('<VOLUME...>')
       .option('--old-backups', messages.oldBackupsOption())
       .option('--unknown-owner', messages.unknownOwnerOption())
@@ -91,27 +94,15 @@ export const deleteVolumesCommand = defineCommand<Options>(
     const cluster = await clusterOfNodes(server, node === undefined ? [] : [node], options.cluster);
     if (options.unknownOwner && !(await readServerFeature(server.call, 'unknownOwner')))
       throw new CommandError(messages.backupGroupsUnsupported({ origin: server.origin }));
-    const request = await server.call(intentRoutes.createVolumeRequest, {
-      body: {
-        cluster,
-        storage,
-        node,
-        volumes,
-        reason,
-        old_backups: options.oldBackups,
-        unknown_owner: options.unknownOwner,
-      },
-      timeoutMs: longTimeoutMs,
-    });
-    printRequest(options, request, [volumeLossWarning(request.volumes ?? [])]);
-    return exitCodes.ok;
+    const accepted = { old_backups: options.oldBackups, unknown_owner: options.unknownOwner };
+    return requestVolumes(server, { cluster, storage, node, volumes, reason, ...accepted }, options);
   },
 );
 
 /** Requests the deletion of the backups in some rows of `free-space`. */
 export const deleteBackupsCommand = defineCommand<Options>(
   (command) =>
-    withStorage(command)
+    withSelfApprove(withStorage(command))
       .argument('<GUEST...>', messages.backupGuestArgument())
       .option('--unknown-owner', messages.unknownOwnerOption())
       .option('--reason <TEXT>', messages.requestReasonOption()),
@@ -128,13 +119,12 @@ export const deleteBackupsCommand = defineCommand<Options>(
     const all = [...new Set(guests.flatMap((guest) => selectBackups(list, guest, options)))];
     const chosen = all.slice(0, maxRequestVolumes);
     const volumes = chosen.map(({ volume }) => volume);
-    const request = await server.call(intentRoutes.createVolumeRequest, {
-      body: { cluster, storage, node, volumes, reason, ...requestOptionsFor(chosen) },
-      timeoutMs: longTimeoutMs,
-    });
-    printRequest(options, request, [volumeLossWarning(request.volumes ?? [])]);
     if (all.length > chosen.length) printNotes(messages.partOfBackups({ max: maxRequestVolumes }));
-    return exitCodes.ok;
+    return requestVolumes(
+      server,
+      { cluster, storage, node, volumes, reason, ...requestOptionsFor(chosen) },
+      options,
+    );
   },
 );
 
@@ -154,7 +144,7 @@ function selectBackups(list: ReclaimableSpace, guest: string, { unknownOwner }: 
 
 export const thinBackupsCommand = defineCommand<Options>(
   (command) =>
-    withStorage(command)
+    withSelfApprove(withStorage(command))
       .argument('<RETENTION>')
       .option('--dry-run', messages.previewOption())
       .option('--reason <TEXT>', messages.requestReasonOption()),
@@ -175,16 +165,29 @@ export const thinBackupsCommand = defineCommand<Options>(
       return list.thinned === undefined ? exitCodes.unknown : exitCodes.ok;
     }
     const volumes = list.volumes.slice(0, maxRequestVolumes).map(({ volume }) => volume);
-    const request = await server.call(intentRoutes.createVolumeRequest, {
-      body: { cluster, storage, node, volumes, reason, old_backups: true },
-      timeoutMs: longTimeoutMs,
-    });
-    printRequest(options, request, [...thinningLines(list), volumeLossWarning(request.volumes ?? [])]);
     if (list.volumes.length > volumes.length)
       printNotes(retentionViewMessages.partOfThinning({ max: maxRequestVolumes }));
-    return exitCodes.ok;
+    const body = { cluster, storage, node, volumes, reason, old_backups: true };
+    return requestVolumes(server, body, options, thinningLines(list));
   },
 );
+
+/** Creates a request for volumes, and finishes it if the user can and wants to. Returns the exit code. */
+async function requestVolumes(
+  server: ServerConnection,
+  body: VolumeRequestInput & { readonly cluster: string },
+  options: CommonOptions,
+  details: readonly string[] = [],
+): Promise<number> {
+  const isAtOnce = await finishesAtOnce(server, body.cluster, options);
+  const request = await server.call(intentRoutes.createVolumeRequest, { body, timeoutMs: longTimeoutMs });
+  if (isAtOnce) {
+    printNotes(...details);
+    return printExecution(options, await finishRequest(server, request, options));
+  }
+  printRequest(options, request, [...details, volumeLossWarning(request.volumes ?? [])]);
+  return exitCodes.ok;
+}
 
 function describeThinning(list: ReclaimableSpace, nowMs: number): string[] {
   const { volumes, kept, notes } = list;

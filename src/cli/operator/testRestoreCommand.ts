@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { longTimeoutMs, readServerFeature } from '../../client/apiCaller.ts';
 import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
 import { defaultAgentTimeoutSeconds, maxTestedGuests } from '../../contract/operate/testRestore.ts';
 import { describeTests, toTestSteps } from '../../ui/restore/testRestorePlan.ts';
@@ -12,11 +12,13 @@ import { resolveGuests } from './guestCommands.ts';
 import { defineCommand, parseId, withRunOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
+import { requireSelfApproval } from './selfApproval.ts';
 
 interface Options {
   readonly node?: string;
   readonly storage?: string;
   readonly agentTimeout?: string;
+  readonly deleteCopy?: true;
 }
 
 /** Tests the newest backup of each guest. It exits with 0 only if every guest got as far as it can. */
@@ -26,6 +28,7 @@ export const testRestoreCommand = defineCommand<Options>(
       .argument('<GUEST...>', messages.guestArgument())
       .option('--node <NAME>', messages.copyNodeOption())
       .option('--storage <NAME>', messages.copyStorageOption())
+      .option('--delete-copy', messages.deleteCopyOption())
       .option(
         '--agent-timeout <SECONDS>',
         messages.agentTimeoutOption({ seconds: defaultAgentTimeoutSeconds }),
@@ -35,6 +38,12 @@ export const testRestoreCommand = defineCommand<Options>(
       throw new UsageError(testRestoreViewMessages.tooMany({ count: maxTestedGuests }));
     const timeoutSeconds = options.agentTimeout === undefined ? undefined : parseId(options.agentTimeout);
     const { cluster, guests } = await resolveGuests(server, names, options.cluster);
+    const { deleteCopy } = options;
+    if (deleteCopy) {
+      if (!(await readServerFeature(server.call, 'deleteTestCopy')))
+        throw new CommandError(messages.deleteCopyUnsupported({ origin: server.origin }));
+      requireSelfApproval(await server.me(), cluster);
+    }
     const body = {
       cluster,
       vmids: guests.map(({ vmid }) => vmid),
@@ -44,7 +53,7 @@ export const testRestoreCommand = defineCommand<Options>(
     const timeoutMs = longTimeoutMs * Math.ceil(guests.length / 10);
     const { tests } = await server.call(operationRoutes.testRestorePlan, { body, timeoutMs });
     const lines = describeTests(tests, guests);
-    const steps = toTestSteps(tests, timeoutSeconds);
+    const steps = toTestSteps(tests, { agent_timeout_seconds: timeoutSeconds, delete_copy: deleteCopy });
     if (options.dryRun) {
       printResult(options, { tests }, () => lines);
       return steps.length === tests.length ? exitCodes.ok : exitCodes.blocked;
@@ -52,13 +61,20 @@ export const testRestoreCommand = defineCommand<Options>(
     if (steps.length === 0) throw new CommandError(joinSentences(...lines));
     const action = testRestoreViewMessages.action({ count: steps.length });
     printNotes(...lines);
-    await confirmOnCluster(server, cluster, action, [testRestoreViewMessages.explanation()], options);
+    const explanation = deleteCopy
+      ? testRestoreViewMessages.explanationWithDeletion()
+      : testRestoreViewMessages.explanation();
+    await confirmOnCluster(server, cluster, action, [explanation], options);
+    const requestIds: (number | null)[] = [];
     let isComplete = steps.length === tests.length;
     const code = await executeRun(server, options, (runUuid) => server.operate(cluster, { runUuid, steps }), {
       onEnd({ results }) {
         isComplete &&= results.every(({ reason }) => reason === null);
+        requestIds.push(...results.map((item) => item.deletion_request_id));
       },
     });
+    for (const id of deleteCopy ? requestIds : [])
+      isComplete &&= id !== null && (await server.approvalRequest(id)).state === 'succeeded';
     return code === exitCodes.ok && !isComplete ? exitCodes.incomplete : code;
   },
 );

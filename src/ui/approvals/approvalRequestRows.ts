@@ -66,7 +66,7 @@ export function approvalRequestRows(
 /** Counts the requests that the current user can approve, and the approved ones that wait for execution. */
 export function pendingDecisionCount(snapshots: readonly ChangesSnapshot[]): number {
   const isWaiting = (request: ApprovalRequest): boolean =>
-    request.state === 'approved' || needsMyApproval(request);
+    request.at_once !== true && (request.state === 'approved' || needsMyApproval(request));
   return snapshots.reduce((sum, { requests }) => sum + requests.filter(isWaiting).length, 0);
 }
 

@@ -16,6 +16,7 @@ import { backupTargetLine } from '../changes/restoreImpact.ts';
 import { retentionViewMessages } from '../text/retentionViewMessages.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
+import { keyIssuerNotes } from './keyIssuerNotes.ts';
 import { backupCaveats, backupLine } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
 import { excludedDiskKeys } from './requestVerdict.ts';
@@ -120,6 +121,7 @@ export function approveConfirmation(request: ApprovalRequest, serverNowMs: numbe
     title: withSnapshot(messages.approveTitle({ guest: requestGuestLabel(request) }), request),
     prompt: [
       requestedByText(request, serverNowMs),
+      ...keyIssuerNotes(request),
       ...(request.reason === null
         ? []
         : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),

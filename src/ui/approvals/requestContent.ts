@@ -35,6 +35,7 @@ import type { PageContent } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { approvalRuleState } from './approvalRules.ts';
 import { approvalViewMessages } from './approvalViewMessages.ts';
+import { keyIssuerNotes } from './keyIssuerNotes.ts';
 import { requestBanners } from './requestBanners.ts';
 import { type ComparisonResult, comparisonSection } from './requestComparison.ts';
 import { requestedByText } from './requestConfirmations.ts';
@@ -188,7 +189,7 @@ function requestLine(request: ApprovalRequest, serverNowMs: number, clockOffsetM
     request.reason === null
       ? requestPageMessages.noReason()
       : approvalViewMessages.quotedReason({ reason: plainText(request.reason, 255) });
-  const summary = `${requestedByText(request, serverNowMs)} ${reason}`;
+  const summary = [requestedByText(request, serverNowMs), ...keyIssuerNotes(request), reason].join(' ');
   if (expiresAtSeconds === null || (state !== 'pending' && state !== 'approved')) return summary;
   const deadline =
     state === 'pending' ? requestPageMessages.approvalDeadline() : requestPageMessages.executionDeadline();

@@ -5,6 +5,7 @@ export const requestPageMessages = defineMessages('requestPage', {
   notLoaded: 'This request has not been loaded yet.',
   loadFailed: 'The request could not be loaded.',
   requestedBy: 'Requested by {user}.',
+  keyIssuer: "{issuer} issued or rotated {user}'s key, and could have used it.",
   requestedByWithAge: 'Requested by {user} {age} ago.',
   awaitingApproval: 'Approval requested: {action}',
   alsoApproves: 'Your confirmation approves the request and deletes the volumes.',

@@ -10,6 +10,7 @@ import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { permissionFor } from '../changes/approvalRequestStates.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
+import { keyIssuerNotes } from './keyIssuerNotes.ts';
 import { approvalBlocker } from './requestConfirmations.ts';
 import { isUnchangedCopy } from './requestVerdict.ts';
 import { testCopyMessages as messages } from './testCopyMessages.ts';
@@ -42,13 +43,22 @@ export async function readOpenRequests(
   return requests;
 }
 
+/** Returns the open requests for the copies of a request's run, oldest first. */
+export async function readCopyRequests(
+  client: IntentClient,
+  member: ApprovalRequest,
+): Promise<ApprovalRequest[]> {
+  return (await readOpenRequests(client))
+    .filter((request) => request.is_test_copy === true && request.run_uuid === member.run_uuid)
+    .toReversed();
+}
+
 /** Compares each copy of a request's run with its live guest. */
 export async function reviewCopies(client: IntentClient, member: ApprovalRequest): Promise<CopyCleanup> {
   const requests: ApprovalRequest[] = [];
   const skipped: string[] = [];
-  const warnings = new Set<string>();
-  for (const request of (await readOpenRequests(client)).toReversed()) {
-    if (request.is_test_copy !== true || request.run_uuid !== member.run_uuid) continue;
+  const warnings = new Set(keyIssuerNotes(member));
+  for (const request of await readCopyRequests(client, member)) {
     const comparison = await client.compareRequest(request.id);
     const reason = findRefusal(request, comparison);
     if (reason === null) requests.push(request);

@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { hasPermission } from '../../contract/access/grants.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -154,6 +155,11 @@ export function permissionFor(
       ? requestStateMessages.alreadyApproved({ approver: actorName(request.authorizer) })
       : requestStateMessages.alreadyRejected();
   return { allowed: false, code: request.state, message };
+}
+
+/** Whether the user may approve their own requests in a cluster. */
+export function canSelfApprove(me: Me, cluster: string): boolean {
+  return me.self_approval_allowed === true && hasPermission(me, 'authorize_deletion_request', cluster);
 }
 
 /** Whether a pending request is the user's own, and they may approve it. They then approve and execute it in one step. */

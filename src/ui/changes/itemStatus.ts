@@ -32,7 +32,9 @@ export function itemStatus(
   sinceMs: number | null = null,
 ): ItemStatus {
   const request = polled?.requests.find(({ id }) => id === item.deletion_request_id);
-  if (polled === null || request === undefined)
+  // A test's own result matters more than the deletion of its copy.
+  const isCleanedUp = request?.is_test_copy === true && request.state === 'succeeded';
+  if (polled === null || request === undefined || isCleanedUp)
     return { state: runItemState(item, sinceMs), message: item.message, upid: item.proxmox_upid };
   const state = approvalRequestState(request);
   return {

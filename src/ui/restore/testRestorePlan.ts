@@ -2,7 +2,7 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
-import type { PlannedTest } from '../../contract/operate/testRestore.ts';
+import type { PlannedTest, TestRestoreOptions } from '../../contract/operate/testRestore.ts';
 import { testRestoreViewMessages as messages } from './testRestoreViewMessages.ts';
 
 /** Turns planned test restores into sentences and steps. */
@@ -33,11 +33,14 @@ export function describeTests(tests: readonly PlannedTest[], guests: readonly Na
 }
 
 /** Returns the steps of the tests that can run. */
-export function toTestSteps(tests: readonly PlannedTest[], agentTimeoutSeconds?: number): OperationStep[] {
+export function toTestSteps(
+  tests: readonly PlannedTest[],
+  choices: Pick<TestRestoreOptions, 'agent_timeout_seconds' | 'delete_copy'> = {},
+): OperationStep[] {
   return tests.flatMap(({ copy }) => {
     if (copy === null) return [];
     const { vmid, node, backup, storage } = copy;
-    const options = { backup, storage: storage ?? undefined, agent_timeout_seconds: agentTimeoutSeconds };
+    const options = { backup, storage: storage ?? undefined, ...choices };
     return { operation: 'test_restore', vmid, node, options };
   });
 }

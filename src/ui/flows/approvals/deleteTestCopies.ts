@@ -1,5 +1,5 @@
 import { joinSentences } from '../../../base/text.ts';
-import { reviewCopies } from '../../approvals/testCopyCleanup.ts';
+import { readCopyRequests, reviewCopies } from '../../approvals/testCopyCleanup.ts';
 import { testCopyMessages as messages } from '../../approvals/testCopyMessages.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -14,17 +14,23 @@ export async function offerTestCleanup(
 ): Promise<boolean> {
   const { host } = context;
   if (request.is_test_copy !== true) return false;
-  const scope = await host.pick(
-    [
-      { label: messages.wholeRun(), detail: messages.wholeRunDetail(), isWholeRun: true },
-      { label: messages.onlyThis(), isWholeRun: false },
-    ],
-    { placeHolder: messages.selectScope() },
-  );
+  const copies = await callAggregator(context, reference, (intent) => readCopyRequests(intent, request));
+  const isOnlyCopy = copies.length <= 1;
+  const scope = isOnlyCopy
+    ? { isWholeRun: true }
+    : await host.pick(
+        [
+          { label: messages.wholeRun(), detail: messages.wholeRunDetail(), isWholeRun: true },
+          { label: messages.onlyThis(), isWholeRun: false },
+        ],
+        { placeHolder: messages.selectScope() },
+      );
   if (scope?.isWholeRun !== true) return scope === undefined;
   const { requests, skipped, confirmation } = await host.progress(messages.checking(), () =>
     callAggregator(context, reference, (intent) => reviewCopies(intent, request)),
   );
+  // A copy that has changed needs the review of an ordinary request.
+  if (requests.length === 0 && isOnlyCopy) return false;
   if (requests.length === 0) throw new UserFacingError(joinSentences(messages.noneLeft(), ...skipped));
   if (!(await host.confirm(confirmation))) return true;
   const failures: string[] = [];

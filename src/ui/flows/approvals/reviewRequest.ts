@@ -1,6 +1,7 @@
 import type { RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../../contract/intent/requestSubjects.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
+import { keyIssuerNotes } from '../../approvals/keyIssuerNotes.ts';
 import { comparisonTexts } from '../../approvals/requestComparison.ts';
 import {
   approvalBlocker,
@@ -100,6 +101,7 @@ export async function executeRequest(
         nowMs,
       )
     : [];
+  if (isPending) details.push(...keyIssuerNotes(request));
   if (!(await context.host.confirm(executeConfirmation(request, nowMs, details)))) return;
   await startExecution(context, chosen);
   await trackExecution(context, chosen);

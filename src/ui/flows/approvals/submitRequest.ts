@@ -1,7 +1,6 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
 import type { IntentClient } from '../../../client/intentClient.ts';
-import { hasPermission } from '../../../contract/access/grants.ts';
 import type {
   ApprovalRequest,
   ApprovalRequestInput,
@@ -9,6 +8,7 @@ import type {
 } from '../../../contract/intent/approvalRequest.ts';
 import { isOpen } from '../../approvals/requestContent.ts';
 import { requestPageKey } from '../../approvals/requestPage.ts';
+import { canSelfApprove } from '../../changes/approvalRequestStates.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../changes/requestGuestLabel.ts';
 import { hostMessages } from '../../host/hostMessages.ts';
@@ -101,14 +101,12 @@ export async function submitDraft(
     return true;
   }
   const isDirect = context.model.connection(active.id)?.kind === 'proxmox';
-  const canSelfApprove =
-    (me.self_approval_allowed === true && hasPermission(me, 'authorize_deletion_request', cluster)) ||
-    (await offerSelfApproval(context, active));
+  const isAtOnce = canSelfApprove(me, cluster) || (await offerSelfApproval(context, active));
   // On a server, the request can wait for a second person who has no key yet.
-  if (isDirect && !canSelfApprove) return false;
+  if (isDirect && !isAtOnce) return false;
   const draft = initial.complete === undefined ? initial : await initial.complete();
   if (draft === undefined) return false;
-  const preview = canSelfApprove ? await draft.preview() : null;
+  const preview = isAtOnce ? await draft.preview() : null;
   if (preview !== null) return confirmAndExecute(context, access, draft.create, preview);
 
   const text = await context.host.input({

@@ -5,6 +5,8 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import { maxTestedGuests } from '../../../contract/operate/testRestore.ts';
+import { hasServerFeature } from '../../../contract/serverFeatures.ts';
+import { canSelfApprove } from '../../changes/approvalRequestStates.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { describeTests, toTestSteps } from '../../restore/testRestorePlan.ts';
@@ -71,12 +73,21 @@ async function confirmTests(
       : undefined;
   const targetLabel =
     only === undefined ? operationCommandMessages.guestCount({ count: steps.length }) : guestLabel(only);
+  const me = context.poller.snapshot(connection.id)?.me;
+  const offersDeletion =
+    me != null &&
+    canSelfApprove(me, cluster) &&
+    hasServerFeature(active.connection.capabilities?.version, 'deleteTestCopy');
   const dialog = {
     title: messages.title({ target: targetLabel, cluster: plainText(cluster, 63) }),
-    lines: [...lines, '', messages.explanation()],
+    lines: [...lines, '', offersDeletion ? messages.explanationWithDeletion() : messages.explanation()],
   };
-  const choice = await confirmOnCluster(context, clusterId, dialog, { confirm: messages.confirm() });
-  return choice === undefined
-    ? null
-    : { connection, cluster, steps, progressTitle, targetLabel, isCancellable: true };
+  const count = steps.length;
+  const choice = await confirmOnCluster(context, clusterId, dialog, {
+    testAndDelete: offersDeletion ? messages.testAndDelete({ count }) : null,
+    confirm: offersDeletion ? messages.testAndKeep({ count }) : messages.confirm(),
+  });
+  if (choice === undefined) return null;
+  const chosenSteps = choice === 'testAndDelete' ? toTestSteps(tests, { delete_copy: true }) : steps;
+  return { connection, cluster, steps: chosenSteps, progressTitle, targetLabel, isCancellable: true };
 }
