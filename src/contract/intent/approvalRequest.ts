@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { backupVerdictSchema } from '../model/storage/backupAvailability.ts';
@@ -403,13 +404,17 @@ export const requestPreviewSchema = approvalRequestSchema
     /** `null` when they could not be read. */
     side_effects: lenientRows(sideEffectSchema).nullable().catch(null).default(null),
     last_backup: latestBackupSchema.nullable().catch(null).default(null),
+    ranked_findings: rankedFindingsField(),
     /** What would prevent the execution now, such as `guest_not_stopped`. */
     blocker: z.object({ code: z.string(), message: z.string() }).nullable(),
   });
 export type RequestPreview = z.infer<typeof requestPreviewSchema>;
 
 /** The fields that a request shares with its preview. */
-export type RequestSubject = Omit<RequestPreview, 'side_effects' | 'last_backup' | 'blocker'>;
+export type RequestSubject = Omit<
+  RequestPreview,
+  'side_effects' | 'last_backup' | 'ranked_findings' | 'blocker'
+>;
 
 /** Compares the current state of a guest with its state at the time of the request. */
 export const requestComparisonSchema = lazyObject(() => ({
@@ -432,6 +437,7 @@ export const requestComparisonSchema = lazyObject(() => ({
   status: lenientText,
   node: lenientText,
   ha: lenientRows(haConsequenceSchema),
+  ranked_findings: rankedFindingsField(),
   /** Not in proxbox-api: side effects other than those on HA; `null` when they could not be read. */
   sideEffects: wireName('along', lenientRows(sideEffectSchema).nullable().catch(null).default(null)),
   /** Not in proxbox-api. */

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { backupJobMessages } from '../operate/guest/backupJobMessages.ts';
@@ -104,6 +105,7 @@ export const retentionPreviewSchema = lazyObject(() => ({
     'The space that the backups will need; `null` if that is unknown or unlimited.',
   ),
   space_notes: z.array(z.string()).describe('Those of the notes that explain the estimate.'),
+  ranked_findings: rankedFindingsField(),
   needs_approval: z.boolean(),
   blocker: z
     .object({ code: z.string(), message: z.string() })

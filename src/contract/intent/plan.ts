@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
@@ -124,6 +125,7 @@ export const planVerdictSchema = lazyObject(() => ({
   findings: lenientRows(classifiedFindingSchema).describe(
     'The results of the checks against the live cluster.',
   ),
+  ranked_findings: rankedFindingsField(),
   changes: lenientRows(planChangeSchema).describe('The configuration keys that will change.'),
   drift: z
     .array(driftSchema)

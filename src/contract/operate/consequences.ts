@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { haConsequenceSchema, planFindingSchema } from '../intent/plan.ts';
 import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
 import { type OperationName, operations } from './operations.ts';
@@ -32,6 +33,7 @@ export type HaMove = z.infer<typeof haMoveSchema>;
 export const previewSchema = z.object({
   consequences: consequencesSchema.describe('Warnings and notes. Empty for harmless changes.'),
   ha: z.array(haConsequenceSchema).describe('What HA will do. Empty unless the HA configuration changes.'),
+  ranked_findings: rankedFindingsField(),
   moves: z.array(haMoveSchema).optional().describe('The moves that `ha` describes.'),
 });
 export type Preview = z.infer<typeof previewSchema>;

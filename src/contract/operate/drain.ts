@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { lazyObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { wireName } from '../wireNames.ts';
@@ -35,6 +36,7 @@ export const drainPlanSchema = lazyObject(() => ({
   stopped: lenientNumber,
   /** Why the node should not be powered off or rebooted afterward, as sentences. These still apply after the guests have been migrated. */
   warnings: lenientRows(z.string()),
+  ranked_findings: rankedFindingsField(),
   consequences: consequencesSchema
     .optional()
     .describe(
@@ -46,6 +48,7 @@ export type DrainPlan = z.infer<typeof drainPlanSchema>;
 /** Whether HA can safely move the guests of a node for maintenance mode. */
 export const maintenanceCheckSchema = lazyObject(() => ({
   refusal: z.object({ code: z.string(), message: z.string() }).nullable(),
+  ranked_findings: rankedFindingsField(),
   warnings: z.array(z.string()).describe('What the API token could not check.'),
 }));
 export type MaintenanceCheck = z.infer<typeof maintenanceCheckSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { runSchema } from '../intent/run.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientText, openEnum } from '../lenient.ts';
@@ -116,6 +117,7 @@ export const stepCheckSchema = lazyObject(() => ({
   risks: z.array(outageRiskSchema).optional(),
   /** Side effects that the user should know before confirming the step, as sentences. */
   notes: z.array(z.string()).optional().catch(undefined),
+  ranked_findings: rankedFindingsField(),
   retry_options: z
     .record(z.string(), z.string())
     .optional()
@@ -142,6 +144,7 @@ const rootCommandSchema = lazyObject(() => ({
   node: lenientText.describe('The node on which to run it.'),
   notes: z.array(z.string()).describe('Its effects and risks. Show them with the command.'),
   unchecked: z.array(z.string()).describe('The checks that could not be made. Show them with the command.'),
+  ranked_findings: rankedFindingsField(),
   results: z.array(stepCheckSchema).describe('The check of each step, in their order.'),
 }));
 export type RootCommand = z.infer<typeof rootCommandSchema>;

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
@@ -158,6 +159,7 @@ export const recoveryPlanSchema = lazyObject(() => ({
     ),
   blockers: lenientRows(planFindingSchema).describe('Why no run can start now.'),
   warnings: sentences('What concerns the whole plan.'),
+  ranked_findings: rankedFindingsField(),
   confirmation: z
     .object({
       prompt: z.string().describe('What the person confirms.'),

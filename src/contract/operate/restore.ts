@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
@@ -118,6 +119,7 @@ export const restorePreviewSchema = lazyObject(() => ({
   nodes: lenientRows(z.string()),
   /** The storages of `node` that can hold the disks. */
   storages: lenientRows(z.object({ name: z.string(), free_bytes: lenientNumber })),
+  ranked_findings: rankedFindingsField(),
   /** A finding with the verdict `blocked` prevents the restore. */
   findings: lenientRows(planFindingSchema),
 }));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
@@ -54,6 +55,7 @@ export type TestRestorePlanRequest = z.output<typeof planRequestSchema>;
 const plannedTestSchema = lazyObject(() => ({
   vmid: z.number().describe('The guest to test.'),
   refusal: lenientText.describe('Why it cannot be tested. If this is set, `copy` is `null`.'),
+  ranked_findings: rankedFindingsField(),
   copy: z
     .object({
       vmid: z.number(),

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { lazyObject } from '../lazyObject.ts';
 import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 
@@ -104,6 +105,7 @@ export const rollingPreviewSchema = lazyObject(() => ({
   can_start: z.boolean().catch(false),
   blockers: lenientRows(rollingMessageSchema),
   warnings: lenientRows(rollingMessageSchema),
+  ranked_findings: rankedFindingsField(),
   /** The guests that the run must shut down. Starting requires all of them in `allow_shutdown`. */
   shutdown_vmids: lenientRows(z.number()),
   /** The unfinished rolling update of this cluster, which is also a blocker. */
