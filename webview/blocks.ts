@@ -50,7 +50,7 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
     case 'toolbar':
       return renderToolbar(block);
     case 'strips':
-      return html`${chartLegend()}<strip-chart .block=${block}></strip-chart>`;
+      return html`${block.hasMarks ? '' : chartLegend()}<strip-chart .block=${block}></strip-chart>`;
     case 'facts':
       return renderFacts(block.facts);
     case 'form':

@@ -86,7 +86,7 @@ export class StripChart extends HTMLElement {
       }</span>
       <svg role="img" aria-label=${strip.text} width=${this.#width} height=${rowPx} viewBox=${`0 0 ${this.#width} ${rowPx}`}>
         ${view.ticks.map(({ atMs }) => svg`<line class="grid" x1=${x(atMs)} x2=${x(atMs)} y1="0" y2=${rowPx}></line>`)}
-        ${strip.segments.map((segment) => bar(segment, x))}
+        ${strip.segments.map((segment) => (view.hasMarks ? mark : bar)(segment, x))}
       </svg>
     </li>`;
   }
@@ -103,6 +103,12 @@ function bar(segment: StripSegment, x: (atMs: number) => number): TemplateResult
     <rect x=${left} y=${top} width=${width} height=${height}></rect>
     ${hasLabel ? svg`<text x=${left + 4} y=${rowPx / 2 + 4}>${segment.label}</text>` : ''}
   </g>`;
+}
+
+/** A failure is taller, so that it stands out without color. */
+function mark({ tone, fromMs, hint }: StripSegment, x: (atMs: number) => number): TemplateResult {
+  const height = tone === 'fail' ? rowPx : rowPx / 2;
+  return svg`<rect class="mark tone-${tone}" x=${x(fromMs) - 1} y=${rowPx - height} width="2.5" height=${height}><title>${hint}</title></rect>`;
 }
 
 function axis(view: StripsBlock, x: (atMs: number) => number, width: number): TemplateResult {

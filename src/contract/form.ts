@@ -33,7 +33,7 @@ export interface FormField {
   readonly control: 'text' | 'password' | 'lines' | 'checkbox' | 'select' | 'radio' | 'checklist';
   /** For a checklist, the selected values, separated by spaces. */
   readonly value: string;
-  readonly width: 'third' | 'half' | 'full';
+  readonly width: 'sixth' | 'third' | 'half' | 'full';
   readonly unit?: string | undefined;
   readonly placeholder?: string | undefined;
   readonly options?: readonly FormOption[] | undefined;

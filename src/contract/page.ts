@@ -274,6 +274,8 @@ export interface ToolbarBlock {
 /** A state timeline with one horizontal strip per object. */
 export interface StripsBlock {
   readonly kind: 'strips';
+  /** Draws each segment as a mark at its start. The labels of the strips then replace the legend. */
+  readonly hasMarks?: boolean;
   readonly fromMs: number;
   readonly toMs: number;
   /** Ticks of the time axis. */
@@ -378,6 +380,8 @@ export interface FormBlock extends FormLayout {
   readonly kind: 'form';
   /** What the form acts on, shown above its fields. */
   readonly subjects?: readonly Block[] | undefined;
+  /** Draws the effect of the fields, below them. */
+  readonly illustration?: Block | undefined;
   readonly plan: readonly Block[];
 }
 

@@ -3,10 +3,12 @@ import type { Page } from 'playwright-core';
 import { jobRequestMessages } from '../../src/aggregator/changes/approvals/jobs/jobRequestMessages.ts';
 import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
+import { storageHealthMessages } from '../../src/ui/capacity/storageHealthMessages.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import type { FormKind } from '../../src/ui/forms/formRequest.ts';
 import { sshMessages } from '../../src/ui/ssh/sshMessages.ts';
+import { retentionViewMessages } from '../../src/ui/text/retentionViewMessages.ts';
 import { webMessages } from '../../src/web/webMessages.ts';
 import { eventually } from '../service/harness.ts';
 import { enableWrites } from '../service/intentHarness.ts';
@@ -31,7 +33,7 @@ const forms: Record<FormKind, readonly [subject: string, values: Record<string, 
   snapshot: ['guest:server.lab/103', { days: '7' }],
   restore: ['cluster:server.lab/150', { vmid: '777' }],
   'backup-job': ['cluster:server.lab', { schedule: 'sun 01:00', 'guests [type=checkbox] >> nth=0': true }],
-  retention: ['cluster:server.prod/backup-3f1c2a90-7d41', { retention: 'keep-last=2' }],
+  retention: ['cluster:server.prod/backup-3f1c2a90-7d41', { 'keep-last': '2' }],
   'ha-rule': [
     'cluster:server.prod',
     { 'resources input[type=checkbox] >> nth=0': true, 'resources input[type=checkbox] >> nth=4': true },
@@ -106,13 +108,27 @@ describe('the forms of the browser console', () => {
 
   it('offer a retention for a new job when they are opened by their URL', async () => {
     const page = await site.visitAs('administrator', 'plan?id=form:backup-job/cluster:server.prod');
-    await page.locator('#field-retention').waitFor();
+    await page.locator('#field-keep-daily').waitFor();
+  });
+
+  it("open a job's retention from the list on the Backups page", async () => {
+    const page = await site.visitAs('job_manager', 'backups?id=cluster:server.prod');
+    const link = page.getByRole('table', { name: storageHealthMessages.backupJobs() }).getByRole('link');
+    await link.first().waitFor();
+    assert.deepEqual(await screenFaults(page, 'backup-jobs'), []);
+    await link.first().click();
+    await page.locator('#field-keep-daily').waitFor();
   });
 
   it('request a shorter retention, and show its preview in the request', async () => {
     const page = await site.visitAs('job_manager', `plan?id=form:retention/${forms.retention[0]}`);
-    await page.locator('#field-retention').fill('keep-last=2');
-    await page.locator('.form-plan').getByText('keep-last=2').first().waitFor();
+    await page.getByRole('button', { name: retentionViewMessages.useProposed() }).waitFor();
+    assert.deepEqual(await screenFaults(page, 'retention-proposal'), []);
+    await page.getByRole('button', { name: retentionViewMessages.keepAll() }).click();
+    await page.waitForFunction("document.querySelector('#field-keep-last').value === ''");
+    await page.locator('#field-keep-last').fill('2');
+    await page.getByText(retentionViewMessages.longRun({ count: 2 })).waitFor();
+    assert.deepEqual(await screenFaults(page, 'retention-strips'), []);
     await page.getByRole('button', { name: operations.set_retention.title }).click();
     await page.getByRole('dialog').locator('input').press('Enter');
     await page.getByText(jobRequestMessages.unchanged()).waitFor();

@@ -17,8 +17,10 @@ export function renderForm(form: FormBlock, renderBlock: (block: Block) => Templ
   const { sections, isLocked, planTitle, planState, isPlanStale, links, subjects = [] } = form;
   const table =
     subjects.length === 0 ? nothing : html`<div class="form-subjects">${subjects.map(renderBlock)}</div>`;
+  const drawing =
+    form.illustration && html`<div class="form-illustration">${renderBlock(form.illustration)}</div>`;
   return html`<div class="form" ${ref((root) => focusRequestedField(root, form))} @keydown=${handleKey}>
-    <fieldset class="form-fields" ?disabled=${isLocked}>${table}${repeat(sections, ({ title }) => title, renderSection)}</fieldset>
+    <fieldset class="form-fields" ?disabled=${isLocked}>${table}${repeat(sections, ({ title }) => title, renderSection)}${drawing}</fieldset>
     <section class="form-plan" aria-labelledby="form-plan-title">
       <header><h2 id="form-plan-title">${planTitle}</h2>${stateBadge(planState)}</header>
       <div class="form-plan-content ${isPlanStale ? 'stale' : ''}">${form.plan.map(renderBlock)}</div>

@@ -100,6 +100,13 @@ export const retentionPreviewSchema = lazyObject(() => ({
   guests: z
     .array(z.object({ ...guestFields(), backups: z.array(prunedBackupSchema) }))
     .describe('The guests that have backups.'),
+  kept_ages: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The approximate ages, in seconds, of up to 500 backups that a guest has in the long run. Empty without a limit. Since 0.9.0.',
+    ),
   node: z.string().describe('An online node, for the step `set_retention`.'),
   estimated_bytes: lenientNumber.describe(
     'The space that the backups will need; `null` if that is unknown or unlimited.',

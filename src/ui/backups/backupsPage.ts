@@ -37,9 +37,13 @@ import { backupPageMessages as messages } from './backupPageMessages.ts';
 import { backupServerBlocks } from './backupServerBlocks.ts';
 import { guestBackupBlocks, moreInput, pageSize, searchTextOf } from './guestBackupList.ts';
 import { jobButtons } from './jobButtons.ts';
+import { jobListBlocks } from './jobList.ts';
 import { formatDate } from './reportFormats.ts';
 
 /** The Backups page, which shows for every guest whether it can be restored, and from where. */
+
+/** A longer list of jobs would push the guests off the first screen, so it follows them. */
+const maxJobsFirst = 4;
 
 type ExportHost = Pick<Host, 'saveFile' | 'notify' | 'progress'>;
 
@@ -177,6 +181,9 @@ class BackupsPage extends BasePage implements PageController {
       return [...figures, { id: 'loading', ...text([{ muted: messages.loading() }]) }];
     const notice = tableNotice(view.notices);
     const addresses = formatNameList(unmonitored, 3);
+    const jobs = jobListBlocks(this.#services.model, this.#entries());
+    const isJobListShort =
+      this.#entries().flatMap(({ record }) => record.backups?.jobs ?? []).length <= maxJobsFirst;
     return [
       ...(notice === null ? [] : [{ id: 'notice', ...warningNotice(notice) }]),
       ...figures,
@@ -184,10 +191,12 @@ class BackupsPage extends BasePage implements PageController {
         id: 'uninspected',
         ...text([{ muted }]),
       })),
+      ...(isJobListShort ? jobs : []),
       ...guestBackupBlocks(this.#services.model, this.#matching(rows), {
         limit: this.#limit,
         showsCluster: this.#entries().length > 1,
       }),
+      ...(isJobListShort ? [] : jobs),
       ...(addresses === ''
         ? []
         : [{ id: 'unmonitored', ...text([{ muted: messages.unmonitored({ addresses }) }]) }]),

@@ -2,10 +2,13 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupJob } from '../../contract/model/storage/backupStatus.ts';
 import type { TableModel, TableRow } from '../../contract/pageElements.ts';
+import { describeRetention, describeSchedule } from '../../domain/backups/describeJob.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { supportsRetention } from '../../domain/model/writePermissions.ts';
 import { backupJobState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';
+import { retentionButton } from '../../domain/text/operationButtons.ts';
 import { tableNotice } from '../pages/dataNotices.ts';
 import { countCell, healthCell } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -33,11 +36,12 @@ export function backupJobTable(
     columns: [
       { id: 'job', title: messages.job(), priority: 1 },
       ...(isAllClusters ? [{ id: 'cluster', title: commonMessages.cluster(), priority: 1 } as const] : []),
-      { id: 'state', title: commonMessages.state(), priority: 1 },
+      { id: 'state', title: messages.lastResult(), priority: 1 },
       { id: 'lastRun', title: messages.lastRun(), priority: 1 },
       { id: 'guests', title: messages.jobGuests(), priority: 2, align: 'end' },
       { id: 'storage', title: commonMessages.storage(), priority: 2 },
       { id: 'schedule', title: messages.schedule(), priority: 3 },
+      { id: 'retention', title: messages.retention(), priority: 3 },
     ],
     rows: entries.flatMap((entry) =>
       (entry.record.backups?.jobs ?? []).map((job) => jobRow(model, entry, job, isAllClusters)),
@@ -56,6 +60,7 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClu
       ? { ...job, reason: job.state === 'unknown' ? job.reason : null }
       : { state: 'unknown', reason: messages.outOfDate() },
   );
+  const canEdit = supportsRetention(model.permissions(entry.connection.id)) && !job.isRootOnly;
   const name = nameText(job.comment || job.id);
   const storage = job.storage === null ? messages.defaultStorage() : nameText(job.storage);
   return {
@@ -75,7 +80,11 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClu
             },
       guests: countCell(job.guestCount),
       storage: { text: storage },
-      schedule: { text: plainText(job.schedule ?? '', 60) },
+      schedule: { text: describeSchedule(job.schedule) },
+      retention: {
+        text: job.retention === undefined ? messages.defaultRetention() : describeRetention(job.retention),
+        ...(canEdit && { action: retentionButton(entry.id, job.id).action }),
+      },
     },
     recordId: null,
     ...(isAllClusters ? { open: { kind: 'open', id: entry.id, tab: 'backups' } } : {}),

@@ -23,7 +23,7 @@ export interface Form<Request> {
   /** Lists what the form acts on, above its fields. Its controls set fields that `read` declares as `unlisted`. */
   subjects?(fields: FormFields): Block[];
   /** Returns the values for an input that sets several fields, such as Select All. */
-  expandInput?(name: string, value: string): Record<string, string> | undefined;
+  expandInput?(name: string, value: string, fields: FormFields): Record<string, string> | undefined;
   /** Loads the choices that depend on the values. It is called instead of `plan` while a field is invalid. */
   prepare?(request: Request): Promise<unknown>;
   /** Asks for a saved plan, and returns it as values by field name. Rejects with a user-facing error. */
@@ -55,6 +55,8 @@ export interface FormPlanView {
   readonly details?: readonly Block[];
   /** Shown below the form, at the full width of the page. */
   readonly picture?: Block | null;
+  /** Shown right below the fields, whose effect it draws. */
+  readonly illustration?: Block | null;
   /** Problems of the whole cluster, which no value can resolve. */
   readonly banners?: readonly Banner[];
   readonly hasNoChanges?: boolean;

@@ -110,6 +110,7 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
   return {
     kind: 'form',
     ...(subjects && { subjects }),
+    ...(view?.illustration && { illustration: view.illustration }),
     sections: fields.sections.map((section) => ({
       ...section,
       fields: section.fields.map((field) => ({

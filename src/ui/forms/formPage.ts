@@ -146,9 +146,10 @@ export class FormPage extends BasePage implements PageController {
   }
 
   #setValue(name: string, input: string): void {
-    const field = this.#planner.read().fields.find(name);
+    const { fields } = this.#planner.read();
+    const field = fields.find(name);
     const value = field?.control === 'checklist' ? toggle(field.value, input) : input;
-    const edits = field === undefined ? this.#planner.form?.expandInput?.(name, input) : { [name]: value };
+    const edits = this.#planner.form?.expandInput?.(name, input, fields) ?? (field && { [name]: value });
     if (edits === undefined) return;
     this.#setEdits({ ...this.#planner.draft.edits, ...edits });
     this.#planner.schedule(planDelayMs);

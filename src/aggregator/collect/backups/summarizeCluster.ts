@@ -1,5 +1,6 @@
 import { isTestCopy, needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { BackupJob, BackupStatus } from '../../../contract/model/storage/backupStatus.ts';
+import { normalizeRetention } from '../../../contract/operate/retention.ts';
 import { countHealths } from '../../../domain/backups/backupHealth.ts';
 import {
   findUnusableJobStorage,
@@ -109,6 +110,7 @@ export function summarizeCluster(
     summarizeJob(
       job,
       lastRunMs,
+      inputs.reader.settings.retentionOf(job, job.node ?? nodes[0] ?? null),
       guests.flatMap(({ guest, record }) =>
         record.jobs.flatMap((state) =>
           state.id === job.id
@@ -180,6 +182,7 @@ function earliest(times: readonly (number | null)[]): number | null {
 function summarizeJob(
   job: ScheduledJob,
   lastRunMs: number | null,
+  retention: string | null,
   guests: readonly (GuestJobState & {
     readonly vmid: number;
     readonly hasNoJob: boolean;
@@ -200,6 +203,7 @@ function summarizeJob(
     comment,
     schedule,
     storage,
+    ...(retention !== null && { retention: normalizeRetention(retention) }),
     definition: jobDefinition(job),
     ...(node !== null && { node }),
     ...(selection.pool !== null && { pool: selection.pool }),

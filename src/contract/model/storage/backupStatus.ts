@@ -40,6 +40,13 @@ export const backupJobSchema = lazyObject(() => ({
   comment: lenientText,
   schedule: lenientText.describe('Its calendar event.'),
   storage: lenientText.describe('The target storage.'),
+  retention: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Its own retention, or that of its storage. Absent if neither is known to have one. Since 0.9.0.',
+    ),
   definition: z
     .string()
     .optional()

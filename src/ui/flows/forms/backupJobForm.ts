@@ -14,13 +14,15 @@ import type { Form, FormPlan } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { newJobChange, previewJobChange } from '../../operations/jobChanges.ts';
+import { retentionStrips } from '../../text/retentionStrips.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
 import { backupJobFormMessages as messages } from './backupJobFormMessages.ts';
 import { checkSteps, textOption } from './checkedSteps.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
-import { planJobRequest, retentionField } from './retentionForm.ts';
+import { RetentionFields } from './retentionFields.ts';
+import { planJobRequest } from './retentionForm.ts';
 
 interface NewJob {
   readonly backsUpNow: boolean;
@@ -53,7 +55,9 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
   // After a reload of the page, the model does not have the server's capabilities yet.
   const me = await fetchFrom(target.access, (client) => client.me());
   const hasRetention = me.guarded_actions.includes('set_retention');
+  const rules = new RetentionFields();
   return {
+    expandInput: (...input) => rules.expand(...input),
     subtitle: target.cluster,
     submitLabel: declaration.title,
     read(fields) {
@@ -79,7 +83,6 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
         initial: defaultBackupSchedule,
         parse: textOption(declaration.options.schedule),
       });
-      const retention = hasRetention ? retentionField(fields) : undefined;
       const vmids = new Set(
         fields.checklist('guests', {
           label: messages.guests(),
@@ -88,8 +91,10 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
           minCount: 1,
         }),
       );
+      const backsUpNow = fields.checkbox('now', { label: messages.now(), width: 'full' });
+      const retention = hasRetention ? rules.read(fields) : undefined;
       return {
-        backsUpNow: fields.checkbox('now', { label: messages.now(), width: 'full' }),
+        backsUpNow,
         guests: guests.flatMap(({ vmid, name }) => (vmids.has(String(vmid)) ? { vmid, name } : [])),
         options: {
           storage: storage ?? '',
@@ -99,18 +104,23 @@ export const loadBackupJobForm: FormLoader = async (context, clusterId, presets)
         },
       };
     },
-    plan: (job) => (hasRetention ? planWithRetention(target, job) : planJob(target, job)),
+    plan: (job) => (hasRetention ? planWithRetention(target, job, rules) : planJob(target, job)),
   } satisfies Form<NewJob>;
 };
 
-async function planWithRetention(target: FormTarget, job: NewJob): Promise<FormPlan> {
+async function planWithRetention(target: FormTarget, job: NewJob, rules: RetentionFields): Promise<FormPlan> {
   const change = newJobChange(job.options, job.guests);
   const preview = await fetchFrom(target.access, (client, cluster) =>
     previewJobChange(client, cluster, change),
   );
+  if (change.retention === undefined) rules.proposed = preview.retention;
   if (!preview.needs_approval) {
     const options = { ...job.options, retention: preview.retention ?? keepAll };
-    return planJob(target, { ...job, options }, preview.space_notes);
+    const plan = await planJob(target, { ...job, options }, preview.space_notes);
+    return {
+      ...plan,
+      view: () => ({ ...plan.view(), illustration: retentionStrips(preview, target.context.clock.now()) }),
+    };
   }
   const plan = planJobRequest(target, change, preview);
   if (!job.backsUpNow) return plan;

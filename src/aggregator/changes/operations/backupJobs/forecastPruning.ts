@@ -1,10 +1,13 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { redactText } from '../../../../base/redact.ts';
 import type { PrunedBackup, RetentionPreview } from '../../../../contract/intent/jobChange.ts';
+import { parseCalendarEvent } from '../../../../pve/calendarEvent.ts';
 import { BackupOwners } from '../../backupOwners/backupOwners.ts';
+import { listKeptTimes } from '../../guards/backups/applyRetention.ts';
 import { forecastRemovals } from '../../guards/backups/forecastRemovals.ts';
 import type { JobGuest } from '../../guards/backups/jobRetention.ts';
 import type { RetentionFacts } from '../../guards/backups/retentionRules.ts';
+import { readTimeZone } from '../../probe/readTimeZone.ts';
 
 /** Presents the forecast of a job's runs as the rows of its preview. */
 
@@ -34,6 +37,19 @@ export async function forecastPruning(
     }
   }
   return { guests: guests.sort((a, b) => a.vmid - b.vmid), isExact };
+}
+
+/** Returns the ages, in seconds, of the backups that a guest of the job has in the long run. */
+export async function listKeptAges(
+  { probe, after }: RetentionFacts,
+  retention: string | null,
+  node: string,
+  nowMs: number,
+): Promise<number[]> {
+  const event = parseCalendarEvent(after.schedule ?? '');
+  if (event === null || retention === null) return [];
+  const zone = (await readTimeZone(probe.api, node)) ?? 'UTC';
+  return listKeptTimes(retention, event, zone, nowMs).map((atMs) => Math.round((nowMs - atMs) / 1000));
 }
 
 /** Proxmox prunes all backups of a VMID together, but each guest that has had it gets its own row. */

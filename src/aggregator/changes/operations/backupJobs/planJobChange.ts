@@ -32,7 +32,7 @@ import { findSelectionBlocker, selectionChange } from '../definitions/addToBacku
 import { isCreatedBy } from '../definitions/createBackupJob.ts';
 import { findScheduleBlocker } from '../jobSchedule.ts';
 import { backupJobStepMessages } from './backupJobStepMessages.ts';
-import { forecastPruning } from './forecastPruning.ts';
+import { forecastPruning, listKeptAges } from './forecastPruning.ts';
 import { findEditBlocker, findStorageBlocker, storageWarnings, unknownJob } from './jobChecks.ts';
 import { describeSpace, proposeForNewJob, readJobSpace } from './jobSpace.ts';
 import { retentionMessages as messages } from './retentionMessages.ts';
@@ -95,6 +95,7 @@ async function plan(probe: ClusterProbe, input: JobChange, nowMs: number): Promi
       node,
       retention,
       guests,
+      kept_ages: await listKeptAges(facts, retention, node, nowMs),
       other_jobs: rivals.map(({ id }) => id),
       space_notes: estimate.notes,
       estimated_bytes: estimate.bytes,
