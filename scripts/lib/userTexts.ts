@@ -14,7 +14,7 @@ export interface UserText {
 /** The messages of one `*Messages.ts` file. */
 export interface Catalog {
   readonly file: string;
-  readonly messages: readonly Pick<MessageFormat, 'code' | 'template'>[];
+  readonly messages: readonly (Pick<MessageFormat, 'code' | 'template'> & { readonly brief?: string })[];
 }
 
 /** The folder of the wording snapshots. */
@@ -30,7 +30,9 @@ function sourceFiles(pattern: string): string[] {
 
 /** Loads every message catalog of the product. */
 export async function loadCatalogs(): Promise<Catalog[]> {
-  const files = sourceFiles('*Messages.ts').filter((file) => read(file).includes('defineMessages('));
+  const files = sourceFiles('*Messages.ts').filter((file) =>
+    /define(?:Messages|Findings)\(/.test(read(file)),
+  );
   return Promise.all(
     files.map(async (file) => {
       const exported: Record<string, Record<string, MessageFormat>> = await import(
@@ -53,7 +55,12 @@ function formsOf(template: string): string[] {
 
 /** Returns the texts of a catalog. */
 export function catalogTexts({ messages }: Catalog): UserText[] {
-  return messages.flatMap(({ code, template }) => formsOf(template).map((text) => ({ source: code, text })));
+  return messages.flatMap(({ code, template, brief }) =>
+    [...formsOf(template), ...(brief === undefined ? [] : formsOf(brief))].map((text) => ({
+      source: code,
+      text,
+    })),
+  );
 }
 
 const manifestTextKeys = new Set([

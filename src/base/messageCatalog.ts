@@ -14,9 +14,11 @@ type PlaceholderName<Placeholder extends string> = Placeholder extends `${infer 
   ? Name
   : Placeholder;
 
-type ParamName<Template extends string> = Template extends `${string}{${infer Placeholder}}${infer Rest}`
-  ? PlaceholderName<Placeholder> | ParamName<Rest>
-  : never;
+/** The names of the placeholders in a template. */
+export type ParamName<Template extends string> =
+  Template extends `${string}{${infer Placeholder}}${infer Rest}`
+    ? PlaceholderName<Placeholder> | ParamName<Rest>
+    : never;
 
 type FormatArgs<Name extends string> = [Name] extends [never] ? [] : [params: MessageParams<Name>];
 

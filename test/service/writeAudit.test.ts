@@ -3,6 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
 import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
+import { findingRanks } from '../../src/contract/finding.ts';
 import { allRequestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
 import { type OperationStep, toWireStep } from '../../src/contract/operate/operationRoutes.ts';
@@ -19,6 +20,7 @@ import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
+import { ordinaryRanks, readPreviews } from './previewedFindings.ts';
 import {
   applyRequest,
   approvedRequest,
@@ -41,6 +43,8 @@ class WriteExerciser {
   readonly received: (ReceivedWrite & { readonly isHaGuest: boolean })[] = [];
   /** Operations, kinds of plans and request actions that were performed. */
   readonly performed = new Set<string>();
+  /** The findings of the previews that preceded those changes. */
+  readonly previews: Awaited<ReturnType<typeof readPreviews>> = [];
   readonly #service: IntentService;
   #nextVmid = 500;
 
@@ -378,6 +382,7 @@ class WriteExerciser {
   }
 
   async #complete(changeRequest: ChangeRequest, name: string): Promise<void> {
+    this.previews.push(...(await readPreviews(this.#service, changeRequest)));
     const { status, text } = await this.#service.request(
       changeRequest.person,
       'POST',
@@ -416,6 +421,33 @@ describe('the write calls that Proxmox receives', () => {
       [...exerciser.performed].sort(),
       [...operationNames, ...intentOps, ...allRequestActions.map((action) => `approved ${action}`)].sort(),
     );
+  });
+
+  it('follow a preview with the ranked findings of each change', () => {
+    if (process.env.DUMP)
+      for (const [n, f] of exerciser.previews)
+        console.log(
+          'DUMP',
+          n,
+          f
+            .map(
+              (x) =>
+                `[${x.rank.slice(0, 4)}] ${x.subject?.name} ${x.subject?.setting ?? ''}> ${x.label}: ${x.value}`,
+            )
+            .join(' | '),
+        );
+    const ranks: readonly string[] = findingRanks;
+    const mildestOf = (name: string) => {
+      const worst: string[] = exerciser.previews.flatMap(([each, [first]]) =>
+        each === name ? [first?.rank ?? 'none'] : [],
+      );
+      return worst.includes('none') ? 'none' : ranks.findLast((rank) => worst.includes(rank));
+    };
+    const names = [...exerciser.performed];
+    assert.deepEqual(Object.fromEntries(names.map((name) => [name, mildestOf(name)])), {
+      ...Object.fromEntries(names.map((name) => [name, 'information'])),
+      ...ordinaryRanks,
+    });
   });
 
   it('overwrite a guest only for the two approved restores', () => {

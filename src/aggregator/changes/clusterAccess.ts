@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import type { ExplainedFinding } from '../../contract/findingCatalog.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../contract/model/fleet.ts';
 import type { ClusterReplication } from '../../contract/model/storage/replicationJob.ts';
@@ -112,11 +113,11 @@ export interface ClusterApi {
   /** Whether a message may name another cluster. Only set if the message goes to the caller alone. */
   readonly canView?: ((cluster: string) => boolean) | undefined;
   /** Set if `root` will make the change, so that the token needs no right to. Collects the checks that it cannot make. */
-  readonly forRoot?: { readonly unchecked: Set<string> };
+  readonly forRoot?: { readonly unchecked: ExplainedFinding[] };
   /** Returns `guards.strict` of the configuration. Default: off. */
   hasStrictGuards?(): boolean;
-  /** Collects the warnings of the rules that could not check one change. */
-  readonly unchecked?: Set<string>;
+  /** Collects the findings of the rules that could not check one change. */
+  readonly unchecked?: ExplainedFinding[];
   /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */
   readonly onlyMyGuests?: boolean;
   /** `null` without a store. */

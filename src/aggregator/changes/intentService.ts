@@ -17,6 +17,7 @@ import { CleanupScheduler } from './cleanupScheduler.ts';
 import type { IntentCluster } from './clusterAccess.ts';
 import { previewConsequences } from './consequences/previewConsequences.ts';
 import type { Previewer, PreviewSources, Proposal } from './consequences/proposal.ts';
+import { type Prediction, toPreview } from './consequences/proposal.ts';
 import { planDocument } from './documents/planDocument.ts';
 import { makeReadOnlyPlan } from './documents/readOnlyPlan.ts';
 import type { ActorLookup, IntentActor, PermissionCheck } from './intentActor.ts';
@@ -101,7 +102,7 @@ export class IntentService {
     const tasks = { taskRunner };
     const clusterOf = (key: string): IntentCluster | null => this.clusterOf(key);
     const onDidChangeRun = (uuid: string): void => this.#runChanged.fire(uuid);
-    const preview: Previewer = (cluster, proposal) => this.preview(cluster, proposal);
+    const preview: Previewer = (cluster, proposal) => this.predict(cluster, proposal);
     this.approvals = new ApprovalService({
       planJobChange,
       ...shared,
@@ -254,8 +255,13 @@ export class IntentService {
     );
   }
 
+  /** Like {@link predict}, as a reply. */
+  async preview(cluster: IntentCluster, proposal: Proposal): Promise<Preview> {
+    return toPreview(await this.predict(cluster, proposal));
+  }
+
   /** Predicts the consequences of operations. Rejects with a 422 {@link ChangeRejectedError} for invalid options. */
-  async preview({ api, key }: IntentCluster, proposal: Proposal): Promise<Preview> {
+  async predict({ api, key }: IntentCluster, proposal: Proposal): Promise<Prediction> {
     requireValidReferences(proposal.steps);
     for (const step of proposal.steps) parseStep(step);
     return previewConsequences(proposal, {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { rankedFindingsField } from '../finding.ts';
 import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { lenientText, openEnum } from '../lenient.ts';
 import { plainLine } from '../plainLine.ts';
@@ -28,6 +29,7 @@ export const confirmationPreviewSchema = lazyObject(() => ({
   has_unlisted_backups: z.boolean().describe('Whether it may have further backups that cannot be listed.'),
   needs_approval: z.boolean().describe('Whether it permits the removal of backups.'),
   notes: z.array(z.string()).describe('What is confirmed, as sentences. The worst consequence is the first.'),
+  ranked_findings: rankedFindingsField(),
   fingerprint: z.string().describe('Changes when the VMID gets another guest.'),
 }));
 export type ConfirmationPreview = z.infer<typeof confirmationPreviewSchema>;

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../base/messageCatalog.ts';
+import { defineFindings, outage } from '../../contract/findingCatalog.ts';
 
 /** Findings of the placement check: why a guest cannot start on, or migrate to, another node. */
-export const localResourceMessages = defineMessages('haLocalResource', {
+export const localResourceMessages = defineFindings('haLocalResource', {
   configNotLoaded: "The guest's configuration has not been checked yet.",
   moreReasons: '{count} more {count:reason is|reasons are} not shown.',
   unknownSourceNode: 'another node',
@@ -19,7 +19,11 @@ export const localResourceMessages = defineMessages('haLocalResource', {
   volumeStorageAbsent: 'It uses a volume on storage {storage}, which does not exist on {node}.',
   storageUnavailable: 'Storage {storage} is unavailable on {node}.',
   cephBlocked: 'Ceph is not serving I/O for storage {storage}. Repair Ceph first.',
-  cephUnresponsive: 'Ceph is not responding, so I/O on storage {storage} may hang.',
+  cephUnresponsive: outage(
+    'Storage',
+    'May hang, because {storage} is not responding',
+    'Ceph is not responding, so I/O on storage {storage} may hang.',
+  ),
   storageStateMissing:
     '{node} did not report the status of storage {storage}, so the storage may be unreachable from that node.',
   contentTypeNotAllowed: 'Storage {storage} on {node} does not allow this content type.',

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../base/messageCatalog.ts';
+import { defineFindings, losesData, outage } from '../../contract/findingCatalog.ts';
 
 /** What a guest lacks for its next start. */
-export const obstacleMessages = defineMessages('startObstacle', {
+export const obstacleMessages = defineFindings('startObstacle', {
   storageMissing: 'Its {key} is on the storage {name}, which {node} does not have.',
   storageDisabled: 'Its {key} is on the storage {name}, which is disabled.',
   storageContent: 'Its {key} is on the storage {name}, which does not allow the content type {detail}.',
@@ -12,7 +12,10 @@ export const obstacleMessages = defineMessages('startObstacle', {
   mapping: 'Its {key} uses the resource mapping {name}, which has no device on {node}.',
   mappingInvalid: 'Its {key} uses the resource mapping {name}, for which {node} reports "{detail}".',
   unknown: 'Its {key} needs {name}, which is missing.',
-  wouldStayDown: '{guest} could not start again. {reason}',
-  stopLosesData:
+  wouldStayDown: outage('Restart', 'Will not start again', '{guest} could not start again. {reason}'),
+  stopLosesData: losesData(
+    'Data',
+    'The last copy of a disk may be lost',
     'Do not stop {guest}. {reason} The running guest may hold the last copy of that disk, so first copy its data out from inside the guest.',
+  ),
 });

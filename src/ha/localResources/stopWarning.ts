@@ -1,3 +1,4 @@
+import { about, type ExplainedFinding, toGuestSubject } from '../../contract/findingCatalog.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import {
   type GuestObstacle,
@@ -7,36 +8,22 @@ import {
 import { describeObstacle } from './checkObstacles.ts';
 import { obstacleMessages as messages } from './obstacleMessages.ts';
 
-/** Why a running guest should not be stopped. */
-export interface StopWarning {
-  readonly vmid: number;
-  readonly text: string;
-  /** Whether the guest may hold the last copy of a disk, which only its process still has open. */
-  readonly losesData: boolean;
-}
-
 type NamedGuest = Parameters<typeof guestLabel>[0] & { readonly vmid: number };
 
-/** Returns the warning for stopping a running guest, or none if it has no obstacle. */
-export function toStopWarning(guest: NamedGuest, obstacles: readonly GuestObstacle[]): StopWarning[] {
+/** Returns the warning for stopping a running guest, or none if it has no obstacle. A missing disk is a loss, because only the guest's process still has it open. */
+export function toStopWarning(guest: NamedGuest, obstacles: readonly GuestObstacle[]): ExplainedFinding[] {
   const first = obstacles.find(({ cause }) => cause === 'disk') ?? obstacles[0];
   if (first === undefined) return [];
-  const losesData = first.cause === 'disk';
-  const describe = losesData ? messages.stopLosesData : messages.wouldStayDown;
-  return [
-    {
-      vmid: guest.vmid,
-      losesData,
-      text: describe({ guest: guestLabel(guest), reason: describeObstacle(first) }),
-    },
-  ];
+  const format = first.cause === 'disk' ? messages.stopLosesData : messages.wouldStayDown;
+  const finding = format.finding({ guest: guestLabel(guest), reason: describeObstacle(first) });
+  return about(toGuestSubject(guest), [finding]);
 }
 
 /** Returns the warnings for those of these guests that are not stopped, given the obstacles that monitoring reports. */
 export function reportedStopWarnings(
   reported: readonly StartObstacle[] | undefined,
   guests: readonly (NamedGuest & { readonly status: string | null })[],
-): StopWarning[] {
+): ExplainedFinding[] {
   const obstacles = obstaclesByGuest(reported);
   return guests.flatMap((guest) =>
     guest.status === 'stopped' ? [] : toStopWarning(guest, obstacles.get(guest.vmid) ?? []),

@@ -69,9 +69,12 @@ export function evaluateReadiness(
     );
 
   const residents = guests.filter((guest) => guest.node === node);
-  for (const { vmid, text, losesData } of reportedStopWarnings(cluster.checks?.startObstacles, residents)) {
-    if (losesData) blockers.unshift(text);
-    else if (remainingGuests.some(({ sid }) => sid.endsWith(`:${vmid}`))) warnings.unshift(text);
+  for (const { subject, explanation: text, rank } of reportedStopWarnings(
+    cluster.checks?.startObstacles,
+    residents,
+  )) {
+    if (rank === 'loses_data') blockers.unshift(text);
+    else if (remainingGuests.some(({ sid }) => sid.endsWith(`:${subject?.vmid}`))) warnings.unshift(text);
   }
   if (remainingGuests.length > 0)
     warnings.push(readinessMessages.guestsWillStop({ count: remainingGuests.length, node }));

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, unchecked, uncheckedDetail } from '../../../contract/findingCatalog.ts';
 
 /** Rejections and history notes of approval requests. */
-export const approvalRequestMessages = defineMessages('approvalRequest', {
+export const approvalRequestMessages = defineFindings('approvalRequest', {
   notAllowed: 'Not allowed.',
   invalidState: 'The request is not in the required state.',
   notApproved: 'The request has not been approved.',
@@ -86,7 +86,7 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
   tagRemoved: 'The tag that this request added was removed.',
   quorumUnconfirmed: 'Cannot confirm that {cluster} has quorum. Try again when it reports quorum.',
   guestLocked: '{guest} in {cluster} is locked ({lock}). Wait for the lock to be released.',
-  haEffectUnknown: 'The effect on HA is unknown.',
+  haEffectUnknown: uncheckedDetail('HA', 'Not checked', 'The effect on HA is unknown.'),
 
   executionExpired: 'Execution did not start within {minutes} minutes. Execute the request again.',
   executorKeyRevoked: '{actor} started executing this request but no longer has the required permission.',
@@ -104,6 +104,6 @@ export const approvalRequestMessages = defineMessages('approvalRequest', {
     'The approval by {actor} is void, because that access was revoked or replaced. Nothing was changed. Request {id} needs a new approval.',
   approverRefused:
     'The approval by {actor} is void, because the identity provider has ended their session and they have not signed in again. Nothing was changed. Request {id} needs a new approval.',
-  otherEffectsUnknown: 'The other side effects could not be read.',
+  otherEffectsUnknown: unchecked('Other effects', 'Not checked', 'The other side effects could not be read.'),
   notApprovedNow: 'The request was not approved.',
 });

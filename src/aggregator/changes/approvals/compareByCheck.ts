@@ -12,14 +12,20 @@ interface Outcomes {
 /** Reports whether an open request could be executed now, by running the check of its execution. */
 export async function compareByCheck(
   { state }: Pick<AnyRequestRecord, 'state'>,
-  check: () => Promise<unknown>,
+  check: () => Promise<{ readonly preview: Pick<RequestComparison, 'ranked_findings'> }>,
   { unchanged, changeCodes }: Outcomes,
 ): Promise<RequestComparison> {
   const unknown = requestComparisonSchema.parse({ liveState: 'unknown', sideEffects: [] });
   if (state !== 'pending' && state !== 'approved') return unknown;
   try {
-    await check();
-    return { ...unknown, liveState: 'same', isSignificant: false, message: unchanged };
+    const { preview } = await check();
+    return {
+      ...unknown,
+      liveState: 'same',
+      isSignificant: false,
+      message: unchanged,
+      ranked_findings: preview.ranked_findings,
+    };
   } catch (error) {
     if (!(error instanceof ChangeRejectedError)) throw error;
     return {

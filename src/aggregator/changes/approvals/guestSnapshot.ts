@@ -1,10 +1,10 @@
 import { isNicKey } from '../../../base/deviceKeys.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { GuestSnapshot } from '../../../contract/intent/approvalRequest.ts';
-import type { HaConsequence } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { type HaEffect, toReleased } from '../findings/checkResult.ts';
 import { haConsequencesOfDeletion, haMessageFields } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -28,6 +28,8 @@ export interface LiveGuest {
   readonly digest: string | null;
   readonly quorate: boolean | null;
   readonly facts: ClusterFacts;
+  /** What its deletion does to HA. */
+  readonly haEffects: readonly HaEffect[];
 }
 
 /**
@@ -52,7 +54,9 @@ export async function readLiveGuest(
     probe.guestConfig(guest.node, guest.kind, vmid),
     probe.guestStatus(guest.node, guest.kind, vmid),
   ]);
-  const ha = await haConsequencesOfDeletion({ ...guest, node: guest.node }, facts.ha, probe);
+  const ha = (await haConsequencesOfDeletion({ ...guest, node: guest.node }, facts.ha, probe)) ?? [
+    unknownHaConsequence(kind, vmid),
+  ];
   return {
     snapshot: {
       vmid,
@@ -62,7 +66,7 @@ export async function readLiveGuest(
       identity: identityOf(guest.kind, values),
       status,
       config: redactedConfig(values) ?? {},
-      ha: ha ?? [unknownHaConsequence(kind, vmid)],
+      ha: ha.map(toReleased),
       taken_at: nowMs / 1000,
     },
     node: guest.node,
@@ -71,16 +75,17 @@ export async function readLiveGuest(
     tags: values.tags ?? '',
     digest,
     quorate: facts.quorate,
+    haEffects: ha,
     facts,
   };
 }
 
-function unknownHaConsequence(kind: 'qemu' | 'lxc', vmid: number): HaConsequence {
+function unknownHaConsequence(kind: 'qemu' | 'lxc', vmid: number): HaEffect {
   return {
     subject: 'resource',
     id: `${kind === 'lxc' ? 'ct' : 'vm'}:${vmid}`,
     effect: 'unknown',
-    ...haMessageFields(approvalRequestMessages.haEffectUnknown.message()),
+    ...haMessageFields(approvalRequestMessages.haEffectUnknown.ranked()),
   };
 }
 

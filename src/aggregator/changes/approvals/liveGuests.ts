@@ -14,7 +14,7 @@ import type { Previewer } from '../consequences/proposal.ts';
 import { pendingTag } from '../guest/tags.ts';
 import type { VolumeUse } from '../preflight/volumeUse.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
-import { readSideEffects } from './actionEffects.ts';
+import { describeAction, readSideEffects } from './actionEffects.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -24,7 +24,7 @@ import { hasLostTag, replacementReason } from './guestReplacement.ts';
 import { type LiveGuest, readLiveGuest, significantProperties, snapshotChanges } from './guestSnapshot.ts';
 import { systemEntry } from './historyEntries.ts';
 import { readLastBackup } from './readLastBackup.ts';
-import { DisplayedVolumeFindings, readAffectedUse, withVolumeEffects } from './volumeGuard.ts';
+import { DisplayedVolumeFindings, readAffectedUse } from './volumeGuard.ts';
 
 /** Reads the guests of approval requests from the live cluster. */
 
@@ -153,19 +153,21 @@ export class LiveGuests {
     if (hasLostTag(record, live))
       changes.push({ key: 'tags', requestedValue: pendingTag, currentValue: null });
     const isSignificant = this.significantChanges(record, live).length > 0;
-    const [volumes, sideEffects, backup] = await Promise.all([
+    const [volumes, effects, lastBackup] = await Promise.all([
       this.#displayedVolumes.read({ ...record, node: live.node }, cluster),
       this.sideEffects(actionOf(record), record, live, cluster),
       readLastBackup(probe, { ...record, node: live.node }, live.snapshot.config),
     ]);
+    const described = describeAction(actionOf(record), record, live, { volumes, effects, lastBackup });
     const details = {
       changes,
       isSignificant,
       status: live.status,
       node: live.node,
       ha: live.snapshot.ha,
-      sideEffects: withVolumeEffects(volumes, sideEffects),
-      last_backup: backup,
+      sideEffects: described.sideEffects,
+      ranked_findings: described.findings,
+      last_backup: lastBackup,
     };
     const replacementText = replacementReason(record, live);
     if (replacementText !== null)

@@ -3,12 +3,13 @@ import type { RequestPreview } from '../../../contract/intent/approvalRequest.ts
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { firstBlocker } from '../preflight/findings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
+import { describeAction } from './actionEffects.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { toWireTarget } from './approvalRequestView.ts';
 import { checkNewRequest } from './createRequest.ts';
 import { guestUnreadable } from './liveGuests.ts';
 import { readLastBackup } from './readLastBackup.ts';
-import { requestFindings, withVolumeEffects } from './volumeGuard.ts';
+import { requestFindings } from './volumeGuard.ts';
 
 /** Runs the checks of a new request and lists what it would destroy. It stores nothing and does not tag the guest. */
 export async function previewRequest(
@@ -17,7 +18,7 @@ export async function previewRequest(
   const { action, live, target, volumeUse } = await checkNewRequest(options, cluster, actor, request);
   const guest = { cluster: cluster.key, vmid: request.vmid, kind: request.kind };
   const subject = { ...guest, node: live.node, target };
-  const [sideEffects, lastBackup, blocker] = await Promise.all([
+  const [effects, lastBackup, blocker] = await Promise.all([
     options.guests.sideEffects(action, subject, live, cluster),
     readLastBackup(new ClusterProbe(cluster.api), subject, live.snapshot.config),
     live.lock === null
@@ -35,13 +36,15 @@ export async function previewRequest(
   });
   const findings = requestFindings(volumeUse, cluster);
   const obstacle = firstBlocker(findings) ?? blocker;
+  const described = describeAction(action, subject, live, { volumes: findings, effects, lastBackup });
   return {
     ...guest,
     ...toWireTarget(target),
     action: action.name,
     name: live.snapshot.name,
     metadata_snapshot: live.snapshot,
-    side_effects: withVolumeEffects(findings, sideEffects),
+    side_effects: described.sideEffects,
+    ranked_findings: described.findings,
     last_backup: lastBackup,
     blocker: obstacle && { code: obstacle.code, message: obstacle.message },
   };

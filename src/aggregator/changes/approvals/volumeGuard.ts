@@ -1,18 +1,19 @@
 import type { Clock } from '../../../base/clock.ts';
-import { type SideEffect, volumeUseUnknown } from '../../../contract/intent/approvalRequest.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
+import { volumeUseUnknown } from '../../../contract/intent/approvalRequest.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { guardMessages } from '../guards/guardMessages.ts';
 import { describeFailedSearch, volumeFindings } from '../guards/guestData/volumeFindings.ts';
 import { notChecked } from '../guards/notChecked.ts';
-import { firstBlocker, warning } from '../preflight/findings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { readVolumeUse, type VolumeUse } from '../preflight/volumeUse.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
-import { approvalRequestMessages } from './approvalRequestMessages.ts';
 
 /** Keeps every guarded action from destroying the data of another guest. */
 
@@ -30,9 +31,10 @@ export async function readAffectedUse(
 }
 
 /** Returns the findings about a request's volumes, and about what a token for one pool cannot check. */
-export function requestFindings(use: VolumeUse, { api }: IntentCluster): PlanFinding[] {
+export function requestFindings(use: VolumeUse, { api }: IntentCluster): CheckResult[] {
   const activity = {
     code: 'activity_unknown',
+    finding: checkMessages.activityUnchecked.finding(),
     text: guardMessages.activityHidden(),
     needs: { 'Sys.Audit': '/' },
   };
@@ -54,18 +56,6 @@ export function volumeGaps(use: VolumeUse): string[] {
   ];
 }
 
-/** Puts findings about shared volumes before the other side effects, even if those could not be read. */
-export function withVolumeEffects(
-  findings: readonly PlanFinding[],
-  others: SideEffect[] | null,
-): SideEffect[] | null {
-  if (findings.length === 0) return others;
-  return [
-    ...findings.map(({ code, message }): SideEffect => ({ subject: 'state', id: code, message })),
-    ...(others ?? [{ subject: 'state', id: null, message: approvalRequestMessages.otherEffectsUnknown() }]),
-  ];
-}
-
 /** A search that takes longer than this is reused for a multiple of its duration. */
 const slowSearchMs = 2_000;
 const reuseFactor = 30;
@@ -73,21 +63,26 @@ const reuseFactor = 30;
 /** Provides the findings for an open request page, whose refreshes must not keep a large cluster busy. */
 export class DisplayedVolumeFindings {
   readonly #clock: Clock;
-  readonly #searches = new Map<number, { readonly findings: Promise<PlanFinding[]>; expiresMs: number }>();
+  readonly #searches = new Map<number, { readonly findings: Promise<CheckResult[]>; expiresMs: number }>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Reports a failed read as a warning. */
-  read(record: ApprovalRequestRecord, cluster: IntentCluster): Promise<PlanFinding[]> {
+  read(record: ApprovalRequestRecord, cluster: IntentCluster): Promise<CheckResult[]> {
     const startedMs = this.#clock.monotonicMs();
     for (const [id, { expiresMs }] of this.#searches) if (expiresMs <= startedMs) this.#searches.delete(id);
     const cached = this.#searches.get(record.id);
     if (cached !== undefined) return cached.findings;
     const findings = readAffectedUse(actionOf(record), record, cluster).then(
       (use) => requestFindings(use, cluster),
-      (error: unknown) => [warning(volumeUseUnknown, describeFailedSearch(error))],
+      (error: unknown) => [
+        warning(
+          volumeUseUnknown,
+          explain(checkMessages.sharedDisksUnchecked.finding(), describeFailedSearch(error)),
+        ),
+      ],
     );
     const search = { findings, expiresMs: Number.POSITIVE_INFINITY };
     this.#searches.set(record.id, search);

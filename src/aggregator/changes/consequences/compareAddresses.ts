@@ -2,15 +2,13 @@ import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { type GuestTransition, readUnchanged } from './guestTransitions.ts';
-import { type GuestValues, type PreviewSources, toConsequence } from './proposal.ts';
+import { type ClusterEffect, type GuestValues, type PreviewSources, toConsequence } from './proposal.ts';
 import { addressField, staticAddresses } from './staticAddresses.ts';
 
 /** Finds the MAC and static IP addresses that two guests will share. */
@@ -30,7 +28,7 @@ export async function compareAddresses(
   transitions: readonly GuestTransition[],
   probe: ClusterProbe,
   sources: PreviewSources,
-): Promise<Consequence[]> {
+): Promise<ClusterEffect[]> {
   const inherited = transitions.flatMap(inheritedAddresses);
   const claims = transitions.flatMap(claimsOf);
   if (claims.length === 0) return inherited;
@@ -60,22 +58,24 @@ export async function compareAddresses(
     const address = isMac ? value.toUpperCase() : value;
     const code = isMac ? 'mac_in_use' : 'address_in_use';
     const field = isMac ? 'nics' : addressField(guest);
-    const report = (finding: PlanFinding) => toConsequence('address', guest.vmid, finding);
+    const report = (finding: CheckResult) => toConsequence('address', guest.vmid, finding);
     const owner = owners
       .get(value)
       ?.find((other) => other.guest.vmid !== guest.vmid && (isNew || keepsRunning(other.guest)));
     if (owner !== undefined)
-      return report(warning(code, messages.addressInUse({ guest: guestLabel(owner.guest), address }), field));
+      return report(
+        warning(code, messages.addressInUse.finding({ guest: guestLabel(owner.guest), address }), field),
+      );
     const first = claimsByValue.get(value)?.[0] ?? claim;
     if (first !== claim)
       return report(
-        warning(code, messages.addressRepeated({ guest: guestLabel(first.guest), address }), field),
+        warning(code, messages.addressRepeated.finding({ guest: guestLabel(first.guest), address }), field),
       );
     if (isNew && !seesAllGuests)
-      return report(note('addresses_unchecked', messages.addressesHidden({ address }), field));
+      return report(note('addresses_unchecked', messages.addressesHidden.finding({ address }), field));
     return count === 0
       ? []
-      : report(note('addresses_unchecked', messages.addressesUnchecked({ address, count }), field));
+      : report(note('addresses_unchecked', messages.addressesUnchecked.finding({ address, count }), field));
   });
   return [...inherited, ...conflicts];
 }
@@ -109,7 +109,7 @@ function claimsOf(guest: GuestTransition) {
 }
 
 /** Proxmox gives a clone new MAC addresses, but keeps its IP addresses. */
-function inheritedAddresses({ vmid, sourceConfig, after }: GuestTransition): Consequence[] {
+function inheritedAddresses({ vmid, sourceConfig, after }: GuestTransition): ClusterEffect[] {
   if (sourceConfig === undefined) return [];
   const hosts = ipAddresses(sourceConfig).map(({ host }) => host);
   return ipAddresses(after.config ?? {})
@@ -118,7 +118,7 @@ function inheritedAddresses({ vmid, sourceConfig, after }: GuestTransition): Con
       toConsequence(
         'address',
         vmid,
-        warning('address_inherited', messages.addressInherited({ address: cidr }), 'template_vmid'),
+        warning('address_inherited', messages.addressInherited.finding({ address: cidr }), 'template_vmid'),
       ),
     );
 }

@@ -1,14 +1,12 @@
 import { holdsGuestData, parseDisk, parseDisks } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { type ScheduledJob, selectsGuest, toScheduledJob } from '../../collect/backups/scheduledJob.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { isMoving } from './guestRecords.ts';
 import type { GuestSetup, GuestTransition } from './guestTransitions.ts';
-import { toConsequence } from './proposal.ts';
+import { type ClusterEffect, toConsequence } from './proposal.ts';
 
 /** Finds the guests and disks that backups will no longer include. */
 
@@ -23,7 +21,7 @@ export async function compareBackups(
   transitions: readonly GuestTransition[],
   probe: ClusterProbe,
   nowMs: number,
-): Promise<Consequence[]> {
+): Promise<ClusterEffect[]> {
   const jobs = transitions.some(mayLeaveJob) ? await readEnabledJobs(probe, nowMs) : null;
   return transitions.flatMap((guest) =>
     [...(mayLeaveJob(guest) ? jobFindings(guest, jobs) : []), ...diskFindings(guest)].map((finding) =>
@@ -51,10 +49,10 @@ async function readEnabledJobs(probe: ClusterProbe, nowMs: number): Promise<Enab
 function jobFindings(
   transition: GuestTransition & { readonly before: GuestSetup },
   enabled: EnabledJobs | null,
-): PlanFinding[] {
+): CheckResult[] {
   const { vmid, before, after } = transition;
   const guest = guestLabel(transition);
-  if (enabled === null) return [warning('backup_jobs_unknown', messages.backupJobsUnknown())];
+  if (enabled === null) return [warning('backup_jobs_unknown', messages.backupJobsUnknown.finding())];
   const jobsOf = ({ node, pool }: GuestSetup) =>
     enabled.jobs.filter((job) => selectsGuest(job, { vmid, node, pool }));
   const old = jobsOf(before);
@@ -65,22 +63,24 @@ function jobFindings(
   const field = changesPool ? 'pool' : null;
   if (left.length === 0) {
     const mayLeave = opaqueJobs.some(({ node }) => node === before.node || (changesPool && node === null));
-    return mayLeave ? [warning('backup_jobs_unknown', messages.poolHidden({ guest }), field)] : [];
+    return mayLeave ? [warning('backup_jobs_unknown', messages.poolHidden.finding({ guest }), field)] : [];
   }
   const params = { guest, jobs: idsOf(left), count: left.length };
   if (next.length === 0) {
     const describe = opaqueJobs.length > 0 && !changesPool ? messages.mayLoseLastJob : messages.losesLastJob;
-    return [warning('backup_job_lost', describe(params), field)];
+    return [warning('backup_job_lost', describe.finding(params), field)];
   }
   const report = next.length < old.length ? warning : note;
-  return [report('backup_job_changed', messages.leavesJob({ ...params, remaining: idsOf(next) }), field)];
+  return [
+    report('backup_job_changed', messages.leavesJob.finding({ ...params, remaining: idsOf(next) }), field),
+  ];
 }
 
 function idsOf(jobs: readonly ScheduledJob[]): string {
   return jobs.map(({ id }) => id).join(', ');
 }
 
-function diskFindings(transition: GuestTransition): PlanFinding[] {
+function diskFindings(transition: GuestTransition): CheckResult[] {
   const previous = transition.before?.config;
   if (previous == null) return [];
   return parseDisks(transition.after.config ?? {})
@@ -88,9 +88,10 @@ function diskFindings(transition: GuestTransition): PlanFinding[] {
     .flatMap(({ key }) => {
       const params = { guest: guestLabel(transition), disk: key };
       const old = previous[key];
-      if (old === undefined) return note('backup_omits_disk', messages.newDiskOmitted(params), 'disks');
+      if (old === undefined)
+        return note('backup_omits_disk', messages.newDiskOmitted.finding(params), 'disks');
       return parseDisk(key, old).isBackedUp
-        ? warning('backup_omits_disk', messages.diskOmitted(params), 'disks')
+        ? warning('backup_omits_disk', messages.diskOmitted.finding(params), 'disks')
         : [];
     });
 }

@@ -1,27 +1,26 @@
 import { formatBytes } from '../../../base/format.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { TargetNode, WhatIf } from '../../../contract/model/whatIf.ts';
-import { type Consequence, failoverCodes } from '../../../contract/operate/consequences.ts';
+import { failoverCodes } from '../../../contract/operate/consequences.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
 import { hasMemoryShortage } from '../../../ha/prediction/memoryShortage.ts';
-import { warning } from '../preflight/findings.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import type { FailureScenarios } from './failureScenarios.ts';
 import { isGrowing, isMoving } from './guestRecords.ts';
 import type { GuestTransition } from './guestTransitions.ts';
-import { toConsequence } from './proposal.ts';
+import { type ClusterEffect, toConsequence } from './proposal.ts';
 
 /** Finds the changes that use up the memory that HA needs when a node fails. */
 
 /** The warning for a failure tolerance that cannot be compared. */
-export const unknownCapacity = warning(failoverCodes.unknown, messages.failoverCapacityUnknown());
+export const unknownCapacity = warning(failoverCodes.unknown, messages.failoverCapacityUnknown.finding());
 
 /** Returns the worst shortage that each guest contributes to, or one for all changes if no guest does. */
 export function compareCapacity(
   before: FailureScenarios,
   after: FailureScenarios,
   transitions: readonly GuestTransition[],
-): Consequence[] {
+): ClusterEffect[] {
   const recovers = ({ outcomes }: FailureScenarios, guest: GuestTransition) =>
     outcomes.get(sidOf(guest))?.outcome === 'recovers';
   const adding = new Set(
@@ -34,8 +33,8 @@ export function compareCapacity(
     0,
     ...before.predictions.flatMap(({ targets }) => targets.map(shortageBytes)),
   );
-  const worst = new Map<number | null, { readonly bytes: number; readonly finding: PlanFinding }>();
-  const report = (vmid: number | null, bytes: number, finding: PlanFinding): void => {
+  const worst = new Map<number | null, { readonly bytes: number; readonly finding: CheckResult }>();
+  const report = (vmid: number | null, bytes: number, finding: CheckResult): void => {
     if (bytes > (worst.get(vmid)?.bytes ?? -1)) worst.set(vmid, { bytes, finding });
   };
   for (const [index, prediction] of after.predictions.entries()) {
@@ -57,7 +56,11 @@ export function compareCapacity(
         if (!isOnTarget || !(isUnknown || isWorse || adding.has(guest))) continue;
         // Otherwise, every start would need a confirmation in a cluster that has no spare memory.
         const isRoutine = guest.powerChange === 'start' && (isUnknown || worstBeforeBytes > 0);
-        report(guest.vmid, bytes, isRoutine ? { ...finding, verdict: 'permitted' } : finding);
+        report(
+          guest.vmid,
+          bytes,
+          isRoutine && finding.finding ? note(finding.code, finding.finding, finding.field) : finding,
+        );
       }
     }
   }
@@ -71,12 +74,12 @@ function shortageBytes(target: TargetNode | undefined): number {
     : 0;
 }
 
-function shortageFinding({ failedNodes }: WhatIf, target: TargetNode, hadShortage: boolean): PlanFinding {
+function shortageFinding({ failedNodes }: WhatIf, target: TargetNode, hadShortage: boolean): CheckResult {
   const describe = hadShortage ? messages.failoverShortfallIncreased : messages.usesFailoverCapacity;
-  const message = describe({
+  const finding = describe.finding({
     failedNode: failedNodes.join(', '),
     node: target.node,
     size: formatBytes(shortageBytes(target)),
   });
-  return warning(failoverCodes.capacity, message, 'memory_mib');
+  return warning(failoverCodes.capacity, finding, 'memory_mib');
 }

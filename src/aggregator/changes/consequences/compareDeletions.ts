@@ -1,25 +1,24 @@
-import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { splitList } from '../../../pve/haConfig.ts';
+import { note, warning } from '../findings/checkResult.ts';
 import { findDeletableReplicas } from '../guards/replicas/deletableReplicas.ts';
-import { note, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
-import { type Proposal, toConsequence } from './proposal.ts';
+import { type ClusterEffect, type Proposal, toConsequence } from './proposal.ts';
 
 /** Lists the jobs that Proxmox purges deleted guests from. It removes a backup job with its last listed guest. */
 export async function compareDeletions(
   { deletedVmids: vmids = [], deletedReplicas }: Pick<Proposal, 'deletedVmids' | 'deletedReplicas'>,
   probe: ClusterProbe,
-): Promise<Consequence[]> {
+): Promise<ClusterEffect[]> {
   if (vmids.length === 0) return [];
   const [replications, backupJobs] = await Promise.all([orNull(probe.replicationJobs()), probe.backupJobs()]);
   if (replications === null || backupJobs === null)
     return vmids.map((vmid) =>
-      toConsequence('unknown', vmid, warning('consequences_unknown', messages.purgedJobsUnknown())),
+      toConsequence('unknown', vmid, warning('consequences_unknown', messages.purgedJobsUnknown.finding())),
     );
   const deleted = new Set(vmids);
-  const consequences: Consequence[] = [];
+  const consequences: ClusterEffect[] = [];
   for (const { id, guest, target } of replications) {
     if (!deleted.has(guest)) continue;
     const replica = (deletedReplicas?.get(guest) ?? (await findDeletableReplicas(probe, guest))).find(
@@ -28,8 +27,12 @@ export async function compareDeletions(
     const finding = note(
       'replication_changed',
       replica === undefined
-        ? messages.replicationJobRemoved({ id, target: String(target) })
-        : messages.replicaDeleted({ id, target: replica.target, volumes: replica.volumes.join(', ') }),
+        ? messages.replicationJobRemoved.finding({ id, target: String(target) })
+        : messages.replicaDeleted.finding({
+            id,
+            target: replica.target,
+            volumes: replica.volumes.join(', '),
+          }),
     );
     consequences.push({ ...toConsequence('replication', guest, finding), job: id });
   }
@@ -37,12 +40,12 @@ export async function compareDeletions(
     const members = splitList(list).map(Number);
     const leaving = members.filter((vmid) => deleted.has(vmid));
     const remaining = members.length - leaving.length;
-    const text =
+    const finding =
       remaining === 0
-        ? messages.backupJobRemoved({ id })
-        : messages.removedFromBackupJob({ id, remaining, total: members.length });
+        ? messages.backupJobRemoved.finding({ id })
+        : messages.removedFromBackupJob.finding({ id, remaining, total: members.length });
     for (const vmid of leaving)
-      consequences.push({ ...toConsequence('backup', vmid, note('backup_job_changed', text)), job: id });
+      consequences.push({ ...toConsequence('backup', vmid, note('backup_job_changed', finding)), job: id });
   }
   return consequences;
 }

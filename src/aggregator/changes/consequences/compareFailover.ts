@@ -1,5 +1,4 @@
-import type { Message } from '../../../base/messageCatalog.ts';
-import type { Consequence } from '../../../contract/operate/consequences.ts';
+import type { RankedMessage } from '../../../contract/findingCatalog.ts';
 import { evaluateFailureTolerance } from '../../../domain/states/failureTolerance.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { unreportedInputs } from '../../../ha/prediction/missingInputs.ts';
@@ -9,13 +8,14 @@ import { type FailureScenarios, simulateFailures } from './failureScenarios.ts';
 import { withGuests, withPlannedLoad } from './guestRecords.ts';
 import type { GuestTransition } from './guestTransitions.ts';
 import { haEffectMessages } from './haEffectMessages.ts';
+import type { ClusterEffect } from './proposal.ts';
 
 /** Compares the failure tolerance before and after a change, with one run of What If for each. */
 
 export interface FailoverComparison {
-  readonly consequences: readonly Consequence[];
+  readonly consequences: readonly ClusterEffect[];
   /** Says how the tolerance of one failed node changes; `null` if that was not simulated. */
-  readonly summary: Message | null;
+  readonly summary: RankedMessage | null;
 }
 
 /**
@@ -34,7 +34,7 @@ export async function compareFailover(
   const before = await simulateFailures(current, failedNodes);
   const after = await simulateFailures(planned, failedNodes);
   const stranded = compareRecovery(before, after, transitions);
-  const isReported = ({ vmid, code }: Consequence) =>
+  const isReported = ({ vmid, code }: ClusterEffect) =>
     stranded.some((other) => other.vmid === vmid && other.code === code);
   return {
     consequences: [
@@ -45,12 +45,12 @@ export async function compareFailover(
   };
 }
 
-function summarize(before: FailureScenarios, after: FailureScenarios): Message {
+function summarize(before: FailureScenarios, after: FailureScenarios): RankedMessage {
   const old = evaluateFailureTolerance(before.predictions, unreportedInputs(before.snapshot));
   const { label, explanation } = evaluateFailureTolerance(
     after.predictions,
     unreportedInputs(after.snapshot),
   );
   const describe = old.label === label ? haEffectMessages.toleranceStays : haEffectMessages.toleranceChanges;
-  return describe.message({ before: old.label, after: label, explanation });
+  return describe.ranked({ before: old.label, after: label, explanation });
 }

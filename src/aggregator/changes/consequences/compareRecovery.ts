@@ -1,17 +1,18 @@
 import { deepEqual } from '../../../base/deepEqual.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import { sidLabel } from '../../../contract/guestName.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
-import { type Consequence, failoverCodes } from '../../../contract/operate/consequences.ts';
+import { failoverCodes } from '../../../contract/operate/consequences.ts';
 import { wouldReplicaHelp } from '../../../domain/prediction/plannedReplica.ts';
 import { bestStart } from '../../../ha/localResources/bestStart.ts';
 import { LocalResourceChecker } from '../../../ha/localResources/localResourceChecker.ts';
 import { isIgnored } from '../../../ha/prediction/clusterSnapshot.ts';
-import { warning } from '../preflight/findings.ts';
+import { warning } from '../findings/checkResult.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import type { FailureScenarios } from './failureScenarios.ts';
 import { isGrowing } from './guestRecords.ts';
 import type { GuestTransition } from './guestTransitions.ts';
-import { toConsequence } from './proposal.ts';
+import { type ClusterEffect, toConsequence } from './proposal.ts';
 
 /** Finds the guests that HA will not be able to restart after a change. */
 
@@ -26,7 +27,7 @@ export function compareRecovery(
   before: FailureScenarios,
   after: FailureScenarios,
   transitions: readonly GuestTransition[],
-): Consequence[] {
+): ClusterEffect[] {
   const changed = new Map<number | null, GuestTransition>(transitions.map((guest) => [guest.vmid, guest]));
   const previous = new Map(before.snapshot.resources.map((resource) => [resource.sid, resource]));
   const checkerBefore = new LocalResourceChecker(before.snapshot);
@@ -54,18 +55,18 @@ export function compareRecovery(
     if (isOnlyStarted && hasSameRules && after.outcomes.get(sid)?.outcome === 'stuck') return [];
     const params = { guest: sidLabel(sid, name), failed: node ?? '', reason: obstacle.reason };
     const field = old === undefined ? 'ha' : null;
-    const report = (code: string, text: string, at: string | null = field) =>
-      toConsequence('failover', vmid, warning(code, text, at));
-    if (!obstacle.isCertain) return report(failoverCodes.unknown, messages.mayNotFailOver(params));
-    const text = messages.cannotFailOver(params);
+    const report = (code: string, finding: ExplainedFinding, at: string | null = field) =>
+      toConsequence('failover', vmid, warning(code, finding, at));
+    if (!obstacle.isCertain) return report(failoverCodes.unknown, messages.mayNotFailOver.finding(params));
+    const finding = messages.cannotFailOver.finding(params);
     if (checker.isBoundByDisks(sid)) {
       const target = after.outcomes.get(sid)?.to;
       const helps = vmid !== null && target != null && wouldReplicaHelp(after.snapshot, vmid, target);
-      return { ...report(failoverCodes.localDisk, text), ...(helps && { replica_target: target }) };
+      return { ...report(failoverCodes.localDisk, finding), ...(helps && { replica_target: target }) };
     }
     return old && guest && isGrowing(guest)
-      ? report(failoverCodes.capacity, text, 'cores')
-      : report(failoverCodes.impossible, text);
+      ? report(failoverCodes.capacity, finding, 'cores')
+      : report(failoverCodes.impossible, finding);
   });
 }
 

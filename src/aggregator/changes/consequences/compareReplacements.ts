@@ -1,20 +1,18 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { holdsNewerData, noReplication } from '../../../contract/model/replicationOf.ts';
 import type { ReplicaFailover } from '../../../contract/model/storage/replicationJob.ts';
-import type { Consequence } from '../../../contract/operate/consequences.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { isMoving } from './guestRecords.ts';
 import type { GuestTransition } from './guestTransitions.ts';
-import { type PreviewSources, toConsequence } from './proposal.ts';
+import { type ClusterEffect, type PreviewSources, toConsequence } from './proposal.ts';
 
 /** Finds what a restore or a rollback does to a guest's replicas, and the data of a failover that a migration overwrites. */
 export async function compareReplacements(
   transitions: readonly GuestTransition[],
   sources: PreviewSources,
-): Promise<Consequence[]> {
+): Promise<ClusterEffect[]> {
   const replicated = transitions.filter(({ after }) => after.replicas?.length !== 0);
   // A job has no last sync from a failover until it overwrites the old node's data.
   const needsFailovers = replicated.some(
@@ -31,7 +29,7 @@ export async function compareReplacements(
       findings.push(
         warning(
           'newer_data_overwritten',
-          messages.migrationOverwrites({ guest: guestLabel(guest), node: after.node }),
+          messages.migrationOverwrites.finding({ guest: guestLabel(guest), node: after.node }),
         ),
       );
     return findings.map((finding) => toConsequence('replication', vmid, finding));
@@ -42,17 +40,19 @@ export async function compareReplacements(
  * A restored VM gets new volumes under the old names, which have no snapshot in common with the replica. A container's
  * new volumes get other names, so the next sync replaces the replica.
  */
-function jobFindings(transition: GuestTransition): PlanFinding[] {
+function jobFindings(transition: GuestTransition): CheckResult[] {
   const { kind, replacement, after } = transition;
   if (replacement === undefined) return [];
   if (after.replicas === null)
-    return [warning('replication_unknown', messages.replicationUnknown({ guest: guestLabel(transition) }))];
+    return [
+      warning('replication_unknown', messages.replicationUnknown.finding({ guest: guestLabel(transition) })),
+    ];
   return after.replicas.map(({ jobId: job, target }) => {
     if (replacement.by === 'rollback')
-      return note('replication_changed', messages.replicaAfterRollback({ job, target }));
+      return note('replication_changed', messages.replicaAfterRollback.finding({ job, target }));
     return kind === 'qemu' && reusesStorage(transition)
-      ? warning('replication_fails', messages.replicaDiverges({ job, target }))
-      : warning('replication_changed', messages.replicaReplaced({ job, target }));
+      ? warning('replication_fails', messages.replicaDiverges.finding({ job, target }))
+      : warning('replication_changed', messages.replicaReplaced.finding({ job, target }));
   });
 }
 
@@ -66,7 +66,7 @@ function reusesStorage({ before, after }: GuestTransition): boolean {
 function lostSnapshotFindings(
   { vmid, replacement }: GuestTransition,
   failovers: readonly ReplicaFailover[],
-): PlanFinding[] {
+): CheckResult[] {
   const atMs = replacement?.by === 'rollback' ? replacement.snapshotAtMs : null;
   if (atMs === null) return [];
   return failovers
@@ -77,7 +77,7 @@ function lostSnapshotFindings(
     .map(({ from, isExact }) =>
       warning(
         'snapshot_not_replicated',
-        (isExact ? messages.snapshotLost : messages.snapshotMayBeLost)({ node: from }),
+        (isExact ? messages.snapshotLost : messages.snapshotMayBeLost).finding({ node: from }),
       ),
     );
 }

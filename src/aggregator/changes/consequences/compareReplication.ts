@@ -1,27 +1,25 @@
 import { type GuestDisk, holdsGuestData, parseDisks } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
-import type { Consequence } from '../../../contract/operate/consequences.ts';
 import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { isMoving } from './guestRecords.ts';
 import type { GuestTransition } from './guestTransitions.ts';
-import { toConsequence } from './proposal.ts';
+import { type ClusterEffect, toConsequence } from './proposal.ts';
 
 /** Finds the effects of migrations and of changed disks on replication jobs. */
 export function compareReplication(
   transitions: readonly GuestTransition[],
   storages: readonly StorageFacts[],
-): Consequence[] {
+): ClusterEffect[] {
   return transitions.flatMap((guest) =>
     findingsOf(guest, storages).map((finding) => toConsequence('replication', guest.vmid, finding)),
   );
 }
 
-function findingsOf(transition: GuestTransition, storages: readonly StorageFacts[]): PlanFinding[] {
+function findingsOf(transition: GuestTransition, storages: readonly StorageFacts[]): CheckResult[] {
   const { node, replicas } = transition.after;
   if (replicas?.length === 0) return [];
   const guest = guestLabel(transition);
@@ -32,7 +30,7 @@ function findingsOf(transition: GuestTransition, storages: readonly StorageFacts
   if (replicas === null) {
     const report = disks.length > 0 ? warning : note;
     return disks.length > 0 || isMoving(transition)
-      ? [report('replication_unknown', messages.replicationUnknown({ guest }))]
+      ? [report('replication_unknown', messages.replicationUnknown.finding({ guest }))]
       : [];
   }
   return replicas
@@ -42,7 +40,7 @@ function findingsOf(transition: GuestTransition, storages: readonly StorageFacts
         ? [
             note(
               'replication_changed',
-              messages.replicationMoves({ guest, job: job.jobId, node, target: job.target }),
+              messages.replicationMoves.finding({ guest, job: job.jobId, node, target: job.target }),
             ),
           ]
         : []),
@@ -66,16 +64,17 @@ function diskFinding(
   disk: GuestDisk,
   { jobId, target }: Replica,
   storages: readonly StorageFacts[],
-): PlanFinding {
+): CheckResult {
   const params = { guest, disk: disk.key, job: jobId, target, storage: disk.storage ?? disk.volume };
   if (!disk.isReplicated)
-    return warning('replication_omits_disk', messages.diskNotReplicated(params), 'disks');
+    return warning('replication_omits_disk', messages.diskNotReplicated.finding(params), 'disks');
   const rows = storages.filter(({ storage }) => storage === disk.storage);
   const type = rows.find((row) => row.type !== null)?.type;
-  if (type == null) return warning('replication_unknown', messages.replicationUnknown({ guest }), 'disks');
+  if (type == null)
+    return warning('replication_unknown', messages.replicationUnknown.finding({ guest }), 'disks');
   if (!replicableTypes.has(type))
-    return warning('replication_fails', messages.storageNotReplicable(params), 'disks');
+    return warning('replication_fails', messages.storageNotReplicable.finding(params), 'disks');
   if (!rows.some(({ node }) => node === target))
-    return warning('replication_fails', messages.storageNotOnTarget(params), 'disks');
-  return note('replication_changed', messages.replicaIncomplete(params), 'disks');
+    return warning('replication_fails', messages.storageNotOnTarget.finding(params), 'disks');
+  return note('replication_changed', messages.replicaIncomplete.finding(params), 'disks');
 }

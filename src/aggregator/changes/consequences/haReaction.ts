@@ -1,12 +1,12 @@
-import type { Message } from '../../../base/messageCatalog.ts';
+import { explain, type RankedMessage } from '../../../contract/findingCatalog.ts';
 import { sidLabel } from '../../../contract/guestName.ts';
-import type { HaConsequence, PlanFinding } from '../../../contract/intent/plan.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { actsOn } from '../../../contract/operate/operations.ts';
 import { type PredictedMove, predictChange } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { guestsBySid } from '../../../ha/prediction/guestIds.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { blocked, type CheckResult, type HaEffect, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { haMessageFields } from '../preflight/haConsequences.ts';
 import { haEffectMessages as messages } from './haEffectMessages.ts';
 
@@ -14,8 +14,8 @@ import { haEffectMessages as messages } from './haEffectMessages.ts';
 
 export interface HaReaction {
   readonly moves: readonly PredictedMove[];
-  readonly effects: readonly HaConsequence[];
-  readonly findings: readonly PlanFinding[];
+  readonly effects: readonly HaEffect[];
+  readonly findings: readonly CheckResult[];
 }
 
 /** @param steps the changes to the HA configuration that lead from one snapshot to the other. */
@@ -42,40 +42,44 @@ export function predictHaReaction(
   return {
     moves,
     effects: [
-      ...(isDeferred ? [haEffect('', messages.movesDeferred.message())] : []),
+      ...(isDeferred ? [haEffect('', messages.movesDeferred.ranked())] : []),
       ...moves.map(describeMove),
-      ...(moves.length === 0 && uncertainty === null ? [haEffect('', messages.noMoves.message())] : []),
+      ...(moves.length === 0 && uncertainty === null ? [haEffect('', messages.noMoves.ranked())] : []),
       ...powerChanges(before, after),
-      ...resolved.map(({ title }) => haEffect('', messages.resolvedFinding.message({ title }))),
+      ...resolved.map(({ title }) => haEffect('', messages.resolvedFinding.ranked({ title }))),
     ],
     findings: [
-      ...(uncertainty === null ? [] : [warning('ha_effect_unknown', uncertainty)]),
+      ...(uncertainty === null
+        ? []
+        : [warning('ha_effect_unknown', explain(checkMessages.haUnchecked.finding(), uncertainty))]),
       // The first HA guest makes the checks list all others, which are no worse off.
       ...added
         .filter(({ code }) => code !== 'unmanaged-guests')
-        .map(({ title, explanation }) => warning('ha_finding', messages.newFinding({ title, explanation }))),
+        .map(({ title, explanation }) =>
+          warning('ha_finding', messages.newFinding.finding({ title, explanation })),
+        ),
     ],
   };
 }
 
 /** @param sid the affected HA resource; empty for the cluster. */
-export function haEffect(sid: string, message: Message): HaConsequence {
+export function haEffect(sid: string, message: RankedMessage): HaEffect {
   return { subject: 'resource', id: sid, effect: 'changed', ...haMessageFields(message) };
 }
 
-function describeMove({ resource, to, isTargetUncertain, blocker }: PredictedMove): HaConsequence {
+function describeMove({ resource, to, isTargetUncertain, blocker }: PredictedMove): HaEffect {
   const { sid, name, kind, node } = resource;
   const params = { guest: sidLabel(sid, name), from: node ?? '', to };
-  if (blocker !== null) return haEffect(sid, messages.moveFails.message({ ...params, reason: blocker }));
+  if (blocker !== null) return haEffect(sid, messages.moveFails.ranked({ ...params, reason: blocker }));
   const certain = kind === 'ct' ? messages.restarts : messages.migrates;
-  return haEffect(sid, (isTargetUncertain ? messages.migratesSomewhere : certain).message(params));
+  return haEffect(sid, (isTargetUncertain ? messages.migratesSomewhere : certain).ranked(params));
 }
 
-function powerChanges(before: ClusterSnapshot, after: ClusterSnapshot): HaConsequence[] {
+function powerChanges(before: ClusterSnapshot, after: ClusterSnapshot): HaEffect[] {
   return after.resources.flatMap(({ sid, name }) => {
     const statusIn = ({ guests }: ClusterSnapshot) => guestsBySid(guests).get(sid)?.status ?? 'stopped';
     if (statusIn(before) === statusIn(after)) return [];
     const describe = statusIn(after) === 'running' ? messages.starts : messages.stops;
-    return haEffect(sid, describe.message({ guest: sidLabel(sid, name) }));
+    return haEffect(sid, describe.ranked({ guest: sidLabel(sid, name) }));
   });
 }

@@ -1,11 +1,8 @@
-import { guestLabel } from '../../../contract/guestName.ts';
-import {
-  type Consequence,
-  mayHaveConsequences,
-  type Preview,
-} from '../../../contract/operate/consequences.ts';
+import { type ExplainedFinding, toGuestSubject } from '../../../contract/findingCatalog.ts';
+import { guestLabel, type NamedGuest } from '../../../contract/guestName.ts';
+import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { warning } from '../preflight/findings.ts';
+import { type HaEffect, warning } from '../findings/checkResult.ts';
 import { compareAddresses } from './compareAddresses.ts';
 import { compareBackups } from './compareBackups.ts';
 import { compareDeletions } from './compareDeletions.ts';
@@ -15,13 +12,19 @@ import { compareReplication } from './compareReplication.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { editsConfig, type GuestTransition, readTransitions } from './guestTransitions.ts';
 import { previewHa } from './previewHa.ts';
-import { type PreviewContext, type Proposal, toConsequence } from './proposal.ts';
+import {
+  type ClusterEffect,
+  type Prediction,
+  type PreviewContext,
+  type Proposal,
+  toConsequence,
+} from './proposal.ts';
 import { resolveNewGuests } from './resolveNewGuests.ts';
 
 /** The one preview of what changes do to failover, backups, replication, HA rules and addresses. */
 
 /** Compares the cluster before and after all changes together. A failed read becomes a warning. */
-export async function previewConsequences(request: Proposal, context: PreviewContext): Promise<Preview> {
+export async function previewConsequences(request: Proposal, context: PreviewContext): Promise<Prediction> {
   const deletions = await compareDeletions(request, context.probe);
   if (request.guests.length === 0 && !request.steps.some(mayHaveConsequences))
     return { consequences: deletions, ha: [] };
@@ -45,22 +48,39 @@ export async function previewConsequences(request: Proposal, context: PreviewCon
       ...unreadGuests(proposal, requested),
       ...deletions,
     ];
-    return { consequences, ha: [...ha.effects], moves: [...ha.moves] };
+    const guests = new Map<number | null, NamedGuest & { vmid: number }>([
+      ...facts.guests,
+      ...ha.transitions.map((guest) => [guest.vmid, guest] as const),
+    ]);
+    const named = <Result extends ClusterEffect | HaEffect>(result: Result, vmid: number | null): Result => {
+      const guest = guests.get(vmid);
+      return guest && result.finding
+        ? { ...result, finding: { ...result.finding, subject: toGuestSubject(guest) } }
+        : result;
+    };
+    return {
+      consequences: consequences.map((result) => named(result, result.vmid)),
+      ha: ha.effects.map((effect) => named(effect, Number(effect.id.split(':')[1]))),
+      moves: [...ha.moves],
+    };
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
-    return { consequences: [unknown(null, messages.clusterUnreadable({ reason: error.message }))], ha: [] };
+    return {
+      consequences: [unknown(null, messages.clusterUnreadable.finding({ reason: error.message }))],
+      ha: [],
+    };
   }
 }
 
 /** Without its configuration, a cloned guest or one whose disk moves would look unaffected. */
-function unreadGuests({ steps }: Proposal, transitions: readonly GuestTransition[]): Consequence[] {
+function unreadGuests({ steps }: Proposal, transitions: readonly GuestTransition[]): ClusterEffect[] {
   const isAffected = ({ vmid, sourceConfig }: GuestTransition): boolean =>
     sourceConfig !== undefined || steps.some((step) => step.vmid === vmid && editsConfig(step));
   return transitions
     .filter((guest) => guest.after.config === null && isAffected(guest))
-    .map((guest) => unknown(guest.vmid, messages.configUnreadable({ guest: guestLabel(guest) })));
+    .map((guest) => unknown(guest.vmid, messages.configUnreadable.finding({ guest: guestLabel(guest) })));
 }
 
-function unknown(vmid: number | null, text: string): Consequence {
-  return toConsequence('unknown', vmid, warning('consequences_unknown', text));
+function unknown(vmid: number | null, finding: ExplainedFinding): ClusterEffect {
+  return toConsequence('unknown', vmid, warning('consequences_unknown', finding));
 }

@@ -1,10 +1,9 @@
-import type { HaConsequence } from '../../../contract/intent/plan.ts';
-import { type Consequence, changesHaConfig, type HaMove } from '../../../contract/operate/consequences.ts';
+import { changesHaConfig, type HaMove } from '../../../contract/operate/consequences.ts';
 import type { PredictedMove } from '../../../ha/checks/predictChange.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { unknownCapabilities } from '../../collect/model/knownCapabilities.ts';
+import { blocked, type HaEffect, warning } from '../findings/checkResult.ts';
 import { guardMove } from '../guards/replicas/haMoves.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { unknownCapacity } from './compareCapacity.ts';
 import { compareFailover } from './compareFailover.ts';
@@ -13,13 +12,13 @@ import { type GuestTransition, movedTo, readUnchanged } from './guestTransitions
 import { haEffectMessages } from './haEffectMessages.ts';
 import { haEffect, predictHaReaction } from './haReaction.ts';
 import { withHaSteps } from './haRecords.ts';
-import { type PreviewContext, type Proposal, toConsequence } from './proposal.ts';
+import { type ClusterEffect, type PreviewContext, type Proposal, toConsequence } from './proposal.ts';
 
 /** The part of a preview that simulates HA. */
 
 export interface HaPreview {
-  readonly consequences: readonly Consequence[];
-  readonly effects: readonly HaConsequence[];
+  readonly consequences: readonly ClusterEffect[];
+  readonly effects: readonly HaEffect[];
   readonly moves: readonly HaMove[];
   /** The guests once HA has moved them, including those that the proposal does not name. */
   readonly transitions: readonly GuestTransition[];
@@ -51,7 +50,7 @@ export async function previewHa(
     const consequences = relevant.map(({ vmid }) => toConsequence('failover', vmid, unknownCapacity));
     if (changesHa)
       consequences.push(
-        toConsequence('failover', null, warning('ha_effect_unknown', haEffectMessages.unknown())),
+        toConsequence('failover', null, warning('ha_effect_unknown', haEffectMessages.unknown.finding())),
       );
     return { ...unchanged, consequences };
   }

@@ -1,9 +1,10 @@
+import { worstFirst } from '../../../contract/finding.ts';
 import type { RequestReplica } from '../../../contract/intent/approvalRequest.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Consequence, Preview } from '../../../contract/operate/consequences.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { type CheckResult, findingsIn, type HaEffect, toReleased } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 
 /** The inputs of a preview, which are the same for documents, forms, commands and drains. */
@@ -42,8 +43,27 @@ export interface Proposal {
   readonly failedNodes?: readonly string[] | undefined;
 }
 
+/** A result, with what it affects. */
+export type ClusterEffect = CheckResult & Pick<Consequence, 'topic' | 'vmid' | 'job' | 'replica_target'>;
+
+/** What a proposal would do to the cluster. */
+export interface Prediction extends Pick<Preview, 'moves'> {
+  readonly consequences: readonly ClusterEffect[];
+  readonly ha: readonly HaEffect[];
+}
+
+/** Returns a prediction as a reply. */
+export function toPreview({ consequences, ha, ...moves }: Prediction): Preview {
+  return {
+    consequences: consequences.map(toReleased),
+    ha: ha.map(toReleased),
+    ...moves,
+    ranked_findings: worstFirst(findingsIn([...consequences, ...ha])),
+  };
+}
+
 /** Predicts the consequences of a proposal on a cluster. */
-export type Previewer = (cluster: IntentCluster, proposal: Proposal) => Promise<Preview>;
+export type Previewer = (cluster: IntentCluster, proposal: Proposal) => Promise<Prediction>;
 
 /** The collector's cached data about one cluster. */
 export interface PreviewSources {
@@ -62,9 +82,9 @@ export interface PreviewContext {
 
 /** Attributes a finding to a topic and a guest. */
 export function toConsequence(
-  topic: Consequence['topic'],
+  topic: ClusterEffect['topic'],
   vmid: number | null,
-  finding: PlanFinding,
-): Consequence {
+  finding: CheckResult,
+): ClusterEffect {
   return { ...finding, topic, vmid };
 }

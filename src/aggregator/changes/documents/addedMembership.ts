@@ -1,8 +1,8 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../contract/intent/guestPayload.ts';
 import type { GuestMembership } from '../../../contract/intent/haEntries.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import { addedSettings, type NamedSetting } from '../guest/baseline.ts';
 import { addedFinding } from '../plan/unappliedFindings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
@@ -38,7 +38,7 @@ export function addedMembershipFindings(
   payload: IntentDiff['payload'],
   vmid: number,
   facts: ClusterFacts,
-): PlanFinding[] {
+): CheckResult[] {
   const guest = facts.guests.get(vmid);
   const scope = scopeSchema.safeParse(payload).data;
   if (guest === undefined || scope?.baseline === undefined) return [];

@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import type { GuestMembership } from '../../../contract/intent/haEntries.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { CheckedEntry } from '../findings/checkResult.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { haDefaults, liveHaSettings } from './liveHaEntries.ts';
@@ -8,7 +8,7 @@ import { haDefaults, liveHaSettings } from './liveHaEntries.ts';
 export function completeMembership(
   listed: GuestMembership,
   payload: IntentDiff['payload'],
-  { kind, vmid }: PlanVerdict,
+  { kind, vmid }: CheckedEntry,
   facts: ClusterFacts,
 ): GuestMembership {
   const guest = facts.guests.get(vmid ?? 0);

@@ -1,8 +1,8 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
 import { changesHaConfig } from '../../../contract/operate/consequences.ts';
 import { previewConsequences } from '../consequences/previewConsequences.ts';
 import type { PreviewContext, ProposedGuest } from '../consequences/proposal.ts';
+import type { CheckedEntry } from '../findings/checkResult.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { mostSevere } from '../preflight/findings.ts';
 import type { DocumentOperations } from './documentOperations.ts';
@@ -18,7 +18,7 @@ export async function withConsequences(
   { verdicts, steps }: DocumentOperations,
   prepared: readonly PreparedChange[],
   context: PreviewContext,
-): Promise<readonly PlanVerdict[]> {
+): Promise<readonly CheckedEntry[]> {
   const changing = verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
   const guests = changing.flatMap((verdict) => toProposedGuests(verdict, prepared[verdict.index]));
   const deletedVmids = changing.flatMap(({ op, vmid }) => (op === 'delete' ? (vmid ?? []) : []));
@@ -47,7 +47,7 @@ export async function withConsequences(
 }
 
 function toProposedGuests(
-  { op, kind, vmid, name, node }: PlanVerdict,
+  { op, kind, vmid, name, node }: CheckedEntry,
   prepared: PreparedChange | undefined,
 ): ProposedGuest[] {
   if (kind === 'unknown' || vmid === null || node === null) return [];

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, informs, later, weakens } from '../../../contract/findingCatalog.ts';
 
 /** Texts of exports and of read-only plans. */
-export const documentMessages = defineMessages('intentDocument', {
+export const documentMessages = defineFindings('intentDocument', {
   header: 'Exported from {cluster}. Removing an entry or a field deletes nothing.',
   completeHeader:
     'Exported from {cluster}. Removing a field resets it. Removing an entry or a disk deletes nothing.',
@@ -30,15 +30,34 @@ export const documentMessages = defineMessages('intentDocument', {
   guestNotApplied:
     'Not applied, because VMID {vmid} is no longer the guest of its entry, or could not be read. Plan again.',
   differs: 'Differs from the cluster. Whether it can be applied was not checked.',
-  relocates:
+  relocates: informs(
+    'Migration',
+    'From {source} to {node} after cloning',
     'The clone will be migrated from {source} to {node}, because Proxmox cannot create it there directly.',
-  neverStarted: '{guest} will be started, because the apply that created it did not start it.',
-  startLeft:
+  ),
+  neverStarted: informs(
+    'Power',
+    'Will be started',
+    '{guest} will be started, because the apply that created it did not start it.',
+  ),
+  startLeft: later(
+    'Power',
+    'Will not be started',
     'The apply that created {guest} did not start it. This apply will not start it either, because a user may have stopped it since. Start the guest, or remove "start".',
-  migrationLeft:
+  ),
+  migrationLeft: later(
+    'Migration',
+    'Will not be moved to {node}',
     'The apply that created {guest} did not migrate it to {node}. This apply will not migrate it either, because it may be in use. Migrate the guest, or change "node".',
-  ruleSuspended:
+  ),
+  ruleSuspended: weakens(
+    'HA rule',
+    '{name} is disabled during the change',
     'Rule {name} will be disabled while the other rules are changed, because Proxmox rejects rules that conflict. If the apply fails, check that the rule is enabled.',
-  migrateFirst:
+  ),
+  migrateFirst: later(
+    'Migration',
+    'Move it to {node} first',
     'The apply that created this guest did not migrate it to {node}. If the entry needs a storage or a bridge of that node, run "{command}", and apply again.',
+  ),
 });

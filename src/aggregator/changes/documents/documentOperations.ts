@@ -8,7 +8,6 @@ import {
   membershipSchema,
 } from '../../../contract/intent/haEntries.ts';
 import { intentValidationMessages } from '../../../contract/intent/intentValidationMessages.ts';
-import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
 import { effectsOf } from '../../../contract/operate/operations.ts';
@@ -19,6 +18,7 @@ import { readText } from '../../../pve/values.ts';
 import { GuestTasks } from '../../collect/tasks/guestTasks.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { blocked, type CheckedEntry, type CheckResult, warning } from '../findings/checkResult.ts';
 import { effectFindings } from '../guards/guardEffects.ts';
 import { cloneSourceOf } from '../guest/cloneSource.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
@@ -26,7 +26,7 @@ import { accessFindings } from '../operations/accessFindings.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
-import { blocked, mostSevere, warning } from '../preflight/findings.ts';
+import { mostSevere } from '../preflight/findings.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { addedMembershipFindings } from './addedMembership.ts';
@@ -53,7 +53,7 @@ import { findUnfinishedCreations, type UnfinishedCreation } from './unfinishedCr
 
 /** The verdicts on all entries, and the operations to run after the guests' own changes. */
 export interface DocumentOperations {
-  readonly verdicts: readonly PlanVerdict[];
+  readonly verdicts: readonly CheckedEntry[];
   readonly steps: readonly OperationStep[];
 }
 
@@ -105,7 +105,7 @@ export function guestDiffsOf(diffs: readonly IntentDiff[]): IntentDiff[] {
  */
 export async function addOperations(
   diffs: readonly IntentDiff[],
-  guestVerdicts: readonly PlanVerdict[],
+  guestVerdicts: readonly CheckedEntry[],
   context: Context,
   prepared: readonly PreparedChange[] = [],
 ): Promise<DocumentOperations> {
@@ -116,7 +116,7 @@ export async function addOperations(
   const probe = new DocumentProbe(context.cluster.api);
   probe.newPools.push(...(context.newPools ?? []));
   const scope = await orNull(readScope(diffs, guestVerdicts, probe, context.cluster.api));
-  const verdicts: PlanVerdict[] = [];
+  const verdicts: CheckedEntry[] = [];
   const steps: OperationStep[] = [];
   for (const [index, diff] of diffs.entries()) {
     const own = guestVerdicts[index];
@@ -170,7 +170,7 @@ export async function addOperations(
 async function guardFindings(
   steps: readonly OperationStep[],
   { facts, probe }: OperationScope,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const guest = facts.guests.get(steps[0]?.vmid ?? 0);
   if (guest?.node == null) return [];
   const effects = steps.flatMap(({ operation, options }) => effectsOf(operation, options));
@@ -198,19 +198,19 @@ function withOrderedRules(
     verdicts: verdicts.map((verdict) => {
       const findings = writes.suspended
         .filter((name) => verdict.name === haStepMessages.sectionLabel({ section: 'rule', name }))
-        .map((name) => warning('rule_suspended', documentMessages.ruleSuspended({ name })));
+        .map((name) => warning('rule_suspended', documentMessages.ruleSuspended.finding({ name })));
       return findings.length === 0 ? verdict : withAddedFindings(verdict, findings, context);
     }),
   };
 }
 
-function sidOfVerdict({ kind, vmid }: PlanVerdict): string {
+function sidOfVerdict({ kind, vmid }: CheckedEntry): string {
   return haSid(kind === 'lxc' ? 'lxc' : 'qemu', vmid ?? 0);
 }
 
 async function readScope(
   diffs: readonly IntentDiff[],
-  guestVerdicts: readonly PlanVerdict[],
+  guestVerdicts: readonly CheckedEntry[],
   probe: ClusterProbe,
   api: ClusterApi,
 ): Promise<OperationScope> {
@@ -255,7 +255,7 @@ async function planCreationSteps(
 
 async function planEntry(
   diff: IntentDiff,
-  own: PlanVerdict | undefined,
+  own: CheckedEntry | undefined,
   scope: OperationScope | null,
 ): Promise<EntryOperations[]> {
   if (own !== undefined && !hasMembership(diff)) return [];
@@ -296,7 +296,7 @@ export function sectionVerdict(
   { kind, payload }: IntentDiff,
   index: number,
   [step]: readonly OperationStep[],
-): PlanVerdict {
+): CheckedEntry {
   return {
     index,
     netbox_id: null,
@@ -320,10 +320,10 @@ export function sectionVerdict(
 
 /** Adds findings to a verdict, of which the worst decides it. */
 export function withAddedFindings(
-  verdict: PlanVerdict,
-  added: readonly PlanFinding[],
+  verdict: CheckedEntry,
+  added: readonly CheckResult[],
   { isReadOnly }: Context,
-): PlanVerdict {
+): CheckedEntry {
   const findings = [...verdict.findings, ...added];
   const worst = mostSevere(findings);
   return {

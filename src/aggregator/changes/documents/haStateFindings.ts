@@ -1,8 +1,8 @@
 import { parseFlag } from '../../../base/propertyString.ts';
-import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanChange } from '../../../contract/intent/plan.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import { riskMessages as messages } from '../plan/riskMessages.ts';
-import { warning } from '../preflight/findings.ts';
 import type { OperationScope } from './planOperations.ts';
 
 const leavesGuestAlone = (state: string | null): boolean => state === 'unmanaged' || state === 'ignored';
@@ -16,7 +16,7 @@ export async function haStateFindings(
   vmid: number,
   changes: readonly PlanChange[],
   { facts, probe }: OperationScope,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const guest = facts.guests.get(vmid);
   const { before = null, after: state = null } = changes.find(({ key }) => key === 'ha.state') ?? {};
   if (guest === undefined || state === null) return [];
@@ -26,13 +26,14 @@ export async function haStateFindings(
   if (state === 'started')
     return status === 'running' && leavesGuestAlone(before)
       ? []
-      : [warning('may_expose', messages.haStarts(), 'ha.state')];
+      : [warning('may_expose', messages.haStarts.finding(), 'ha.state')];
   if (status === 'stopped' && before !== 'started') return [];
-  if (!leavesGuestAlone(state)) return [warning('may_cut_off', messages.haStops({ state }), 'ha.state')];
+  if (!leavesGuestAlone(state))
+    return [warning('may_cut_off', messages.haStops.finding({ state }), 'ha.state')];
   if (leavesGuestAlone(before)) return [];
   const config = node === null ? null : await orNull(probe.guestConfig(node, kind, vmid));
   const { after: onboot } = changes.find(({ key }) => key === 'onboot') ?? { after: config?.values.onboot };
   return parseFlag(onboot ?? '0') === true
     ? []
-    : [warning('may_not_boot', messages.haReleases({ state }), 'ha.state')];
+    : [warning('may_not_boot', messages.haReleases.finding({ state }), 'ha.state')];
 }

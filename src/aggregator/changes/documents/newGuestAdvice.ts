@@ -1,15 +1,16 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
 import { parseDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { advice, type CheckedEntry, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { isClone } from '../guest/guestParams.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { newGuestOverrides } from '../plan/overrideFindings.ts';
 import { setupMessages } from '../plan/setupMessages.ts';
-import { advice, mostSevere, note, warning } from '../preflight/findings.ts';
+import { mostSevere } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import { hasArmCpu } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -18,11 +19,11 @@ import type { ResolvedNames } from './resolveNames.ts';
 
 /** Adds to the verdicts what their entries left open: the VMID, and a new guest's login, overridden fields and outdated defaults. */
 export async function withNewGuestAdvice(
-  verdicts: readonly PlanVerdict[],
+  verdicts: readonly CheckedEntry[],
   { diffs, allocated, named }: ResolvedNames,
   prepared: readonly PreparedChange[],
   probe: ClusterProbe,
-): Promise<PlanVerdict[]> {
+): Promise<CheckedEntry[]> {
   const facts = await orNull(probe.facts());
   const guests = guestDiffsOf(diffs);
   return verdicts.map((verdict) => {
@@ -43,20 +44,28 @@ export async function withNewGuestAdvice(
     if (diff.netboxId !== null) return withFindings(verdict, overrides);
     return withFindings(verdict, [
       ...(allocated.has(index)
-        ? [note('vmid_chosen', setupMessages.vmidChosen({ name: name ?? '', vmid: vmid ?? 0 }), 'name')]
+        ? [
+            note(
+              'vmid_chosen',
+              setupMessages.vmidChosen.finding({ name: name ?? '', vmid: vmid ?? 0 }),
+              'name',
+            ),
+          ]
         : []),
       ...overrides,
-      ...(lacksLogin(diff, change) ? [advice('no_login', setupMessages.noLogin())] : []),
-      ...(isEmptyTemplate(diff, change) ? [advice('empty_template', setupMessages.emptyTemplate())] : []),
-      ...outdatedDefaults(diff, change.plannedConfig ?? {}, facts).map((message) =>
-        advice('outdated_default', message),
+      ...(lacksLogin(diff, change) ? [advice('no_login', setupMessages.noLogin.finding())] : []),
+      ...(isEmptyTemplate(diff, change)
+        ? [advice('empty_template', setupMessages.emptyTemplate.finding())]
+        : []),
+      ...outdatedDefaults(diff, change.plannedConfig ?? {}, facts).map((finding) =>
+        advice('outdated_default', finding),
       ),
     ]);
   });
 }
 
 /** A guest may have moved since its creation, but a namesake in another place may also be unrelated. */
-function matchFinding({ op, payload }: IntentDiff, { guests }: ClusterFacts): PlanFinding {
+function matchFinding({ op, payload }: IntentDiff, { guests }: ClusterFacts): CheckResult {
   const vmid = Number(payload?.vmid);
   const guest = guests.get(vmid);
   const params = { guest: guestLabel({ vmid, kind: guest?.kind ?? 'unknown' }) };
@@ -64,11 +73,11 @@ function matchFinding({ op, payload }: IntentDiff, { guests }: ClusterFacts): Pl
     (field) => payload?.[field] && payload[field] !== guest?.[field],
   );
   return isElsewhere && op !== 'update'
-    ? warning('name_elsewhere', setupMessages.foundElsewhere(params), 'name')
-    : note('found_by_name', setupMessages.foundByName(params), 'name');
+    ? warning('name_elsewhere', setupMessages.foundElsewhere.finding(params), 'name')
+    : note('found_by_name', setupMessages.foundByName.finding(params), 'name');
 }
 
-function withFindings(verdict: PlanVerdict, added: readonly PlanFinding[]): PlanVerdict {
+function withFindings(verdict: CheckedEntry, added: readonly CheckResult[]): CheckedEntry {
   const findings = [...verdict.findings, ...added];
   const first = verdict.verdict === 'permitted' && mostSevere(findings);
   return {
@@ -112,15 +121,15 @@ function outdatedDefaults(
   { kind, payload }: ParsedDiff,
   config: GuestConfigValues,
   facts: ClusterFacts,
-): string[] {
-  const messages: string[] = [];
+): ExplainedFinding[] {
+  const findings: ExplainedFinding[] = [];
   if (config.ostype === 'win11' && config.tpmstate0?.includes('version=') === false)
-    messages.push(setupMessages.defaultTpm());
-  if (isClone(payload)) return messages;
+    findings.push(setupMessages.defaultTpm.finding());
+  if (isClone(payload)) return findings;
   if (kind === 'qemu' && payload.cpu_type === undefined && !hasArmCpu(facts, payload.node))
-    messages.push(setupMessages.defaultCpu());
+    findings.push(setupMessages.defaultCpu.finding());
   const mayUseSystemd = kind === 'lxc' && !/alpine|devuan|openrc|openwrt/.test(payload.ostemplate ?? '');
   if (mayUseSystemd && payload.nesting === undefined && payload.unprivileged !== false)
-    messages.push(setupMessages.defaultNesting());
-  return messages;
+    findings.push(setupMessages.defaultNesting.finding());
+  return findings;
 }

@@ -2,17 +2,17 @@ import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { compareNatural } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { DocumentGroup, DocumentRule, GuestMembership } from '../../../contract/intent/haEntries.ts';
-import type { Drift, PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { Drift, PlanChange } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { operationOptionsSchema } from '../../../contract/operate/operationSchemas.ts';
 import type { GuestTasks } from '../../collect/tasks/guestTasks.ts';
+import { blocked, type CheckResult, note } from '../findings/checkResult.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
 import { resourceCommentBlocker } from '../operations/definitions/haComment.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
-import { blocked, note } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { documentMessages } from './documentMessages.ts';
@@ -26,7 +26,7 @@ export interface EntryOperations {
   readonly steps: readonly OperationStep[];
   readonly changes: readonly PlanChange[];
   readonly drift: readonly Drift[];
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
 }
 
 /** The cluster, and what will exist in it once the document is applied. */
@@ -128,7 +128,7 @@ export function planRelocation(
   return {
     ...noOperations,
     changes: [{ key: 'node', before: source, after: node }],
-    findings: [note('clone_migrated', documentMessages.relocates({ source, node }), 'node')],
+    findings: [note('clone_migrated', documentMessages.relocates.finding({ source, node }), 'node')],
     steps: [
       { operation: 'migrate', vmid, options: { target: node, ...(storage !== undefined && { storage }) } },
     ],

@@ -1,9 +1,9 @@
+import { type CheckedEntry, warning } from '../findings/checkResult.ts';
 /** Plans the pools and downloads of a document. They are its last entries, and are applied first. */
 
 import { redactUrls } from '../../../base/redactUrls.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
 import {
   type DocumentDownload,
   documentDownloadSchema,
@@ -19,7 +19,6 @@ import { targetBlocker } from '../operations/definitions/download.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
 import { setupMessages } from '../plan/setupMessages.ts';
-import { warning } from '../preflight/findings.ts';
 import {
   type DocumentOperations,
   invalidEntry,
@@ -39,7 +38,7 @@ export async function planPreparations(
 ): Promise<DocumentOperations & { readonly others: readonly IntentDiff[] }> {
   const first =
     diffs.findLastIndex(({ op, kind }) => op !== 'ensure' || (kind !== 'pool' && kind !== 'download')) + 1;
-  const verdicts: PlanVerdict[] = [];
+  const verdicts: CheckedEntry[] = [];
   const steps: OperationStep[] = [];
   for (const [offset, diff] of diffs.slice(first).entries()) {
     // A viewer may not list the files of a storage.
@@ -53,7 +52,7 @@ export async function planPreparations(
       ...(context.isReadOnly ? [] : await accessFindings(planned.steps, probe, context)),
     ];
     const label = (field: string): string => plainText(readText(diff.payload?.[field]) ?? '', 200);
-    const base: PlanVerdict = {
+    const base: CheckedEntry = {
       ...sectionVerdict(diff, first + offset, []),
       name:
         diff.kind === 'pool'
@@ -142,7 +141,7 @@ async function planDownload(
     ),
     findings:
       url !== undefined && checksum === undefined
-        ? [warning('checksum_missing', setupMessages.noChecksum(), 'url')]
+        ? [warning('checksum_missing', setupMessages.noChecksum.finding(), 'url')]
         : [],
   };
 }

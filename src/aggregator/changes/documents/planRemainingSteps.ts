@@ -1,7 +1,7 @@
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { type CheckedEntry, note, warning } from '../findings/checkResult.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import { documentMessages } from './documentMessages.ts';
@@ -41,21 +41,21 @@ export async function planRemainingSteps(
     parts.push(
       isUntouched && !isManaged && creation.node !== null
         ? planRelocation(vmid, guest.node, { node, storage: migration?.storage })
-        : leftUndone(documentMessages.migrationLeft({ guest: guestLabel(guest), node }), 'node'),
+        : leftUndone(documentMessages.migrationLeft.finding({ guest: guestLabel(guest), node }), 'node'),
     );
   }
   if (creation.lacksStart && payload?.start === true && !isInUse)
     parts.push(
       isUntouched && parts.every(({ steps }) => steps.length > 0)
         ? firstStart(guest)
-        : leftUndone(documentMessages.startLeft({ guest: guestLabel(guest) }), 'start'),
+        : leftUndone(documentMessages.startLeft.finding({ guest: guestLabel(guest) }), 'start'),
     );
   return parts;
 }
 
 /** Names the remaining migration of a blocked entry, which may list a storage or a bridge that only its own node has. */
 export function adviseMigration(
-  { vmid }: PlanVerdict,
+  { vmid }: CheckedEntry,
   remaining: readonly EntryOperations[],
 ): EntryOperations[] {
   const options = remaining
@@ -65,14 +65,14 @@ export function adviseMigration(
   const node = String(options.target);
   const storageFlag = options.storage === undefined ? '' : ` --storage ${options.storage}`;
   const command = `proxbox migrate ${vmid} --target ${node}${storageFlag}`;
-  return [leftUndone(documentMessages.migrateFirst({ node, command }), 'node')];
+  return [leftUndone(documentMessages.migrateFirst.finding({ node, command }), 'node')];
 }
 
 function firstStart(guest: GuestFacts): EntryOperations {
-  const message = documentMessages.neverStarted({ guest: guestLabel(guest) });
-  return { ...startOperations(guest.vmid, 'stopped'), findings: [note('first_start', message, 'start')] };
+  const finding = documentMessages.neverStarted.finding({ guest: guestLabel(guest) });
+  return { ...startOperations(guest.vmid, 'stopped'), findings: [note('first_start', finding, 'start')] };
 }
 
-function leftUndone(message: string, field: string): EntryOperations {
-  return { ...noOperations, findings: [warning('creation_unfinished', message, field)] };
+function leftUndone(finding: ExplainedFinding, field: string): EntryOperations {
+  return { ...noOperations, findings: [warning('creation_unfinished', finding, field)] };
 }

@@ -1,12 +1,14 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { PlanReply } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { redactedConfig } from '../../../pve/guestDetail.ts';
 import { clusterUnreadable } from '../clusterUnreadable.ts';
+import { asWarning, blocked, type CheckedEntry, type CheckResult } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { desiredDisks, isClone } from '../guest/guestParams.ts';
@@ -33,7 +35,7 @@ import { findGuest } from '../plan/prepareUpdate.ts';
 import { findTemplate, readTemplate } from '../plan/readTemplate.ts';
 import type { ResolvedEntry } from '../plan/resolveEntry.ts';
 import { isInLine, maxConcurrentEntries, resolveEntry } from '../plan/resolveEntry.ts';
-import { blocked, mostSevere } from '../preflight/findings.ts';
+import { mostSevere } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { hasQuorumForChanges } from '../probe/membership.ts';
@@ -69,7 +71,7 @@ export async function makeReadOnlyPlan(
   const preparations = await planPreparations(entries, probe, { ...context, isReadOnly: true });
   const names = await resolveNames(preparations.others, probe);
   const { diffs, templates } = names;
-  const guestVerdicts: PlanVerdict[] = [];
+  const guestVerdicts: CheckedEntry[] = [];
   const results: PreparedChange[] = [];
   await forEachBounded(guestDiffsOf(diffs).entries(), maxConcurrentEntries, async ([index, requested]) => {
     const diff = withResolvedNode(parseEntry(requested, index, names), facts);
@@ -109,7 +111,7 @@ async function compareEntry(
   requested: ParsedDiff,
   probe: ClusterProbe,
   context: Context,
-): Promise<{ verdict: PlanVerdict; result: PreparedChange }> {
+): Promise<{ verdict: CheckedEntry; result: PreparedChange }> {
   const { diff: visibleDiff, findings: notes } = withoutHiddenValues(requested, context.actor);
   const {
     diff,
@@ -160,7 +162,7 @@ async function compare(
   const { vmid, node } = diff.payload;
   const facts = await probe.facts();
   const guest = facts.guests.get(vmid);
-  const withFindings = (...findings: PlanFinding[]): PreparedChange =>
+  const withFindings = (...findings: CheckResult[]): PreparedChange =>
     blockedChange(findings, '', desiredName(diff) ?? guest?.name ?? null, node);
   if (diff.op === 'create') {
     if (guest !== undefined)
@@ -215,8 +217,8 @@ async function compare(
 }
 
 /** Whether a change can be applied is left to the full plan. */
-function toAdvisory(finding: PlanFinding): PlanFinding {
-  return finding.verdict === 'blocked' ? { ...finding, verdict: 'warning' } : finding;
+function toAdvisory(finding: CheckResult): CheckResult {
+  return finding.verdict === 'blocked' ? asWarning(finding, checkMessages.mayBeRefused.finding()) : finding;
 }
 
 async function checkCreation(
@@ -246,7 +248,7 @@ async function checkCreation(
 }
 
 /** Refuses a new guest whose node, storage or template does not exist. A viewer can see all three. */
-function unknownNameFindings(diff: ParsedDiff, facts: ClusterFacts): PlanFinding[] {
+function unknownNameFindings(diff: ParsedDiff, facts: ClusterFacts): CheckResult[] {
   const { kind, payload } = diff;
   const { node } = payload;
   const findings = nodeFindings(facts, node, true).filter(({ code }) => code === 'node_unknown');

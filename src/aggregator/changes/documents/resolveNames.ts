@@ -1,4 +1,5 @@
 import { guestLabel } from '../../../contract/guestName.ts';
+import type { CheckedEntry } from '../findings/checkResult.ts';
 /** Replaces the names in a document with VMIDs, so that the rest of a plan and an apply knows only those. */
 
 import { deepEqual } from '../../../base/deepEqual.ts';
@@ -9,7 +10,6 @@ import type { IntentDiff, InvalidDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { guestPayloadSchema, vmidSchema } from '../../../contract/intent/guestPayload.ts';
 import { guestNameSchema } from '../../../contract/intent/options/valueSchemas.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { planFindingMessages } from '../plan/planFindingMessages.ts';
@@ -110,9 +110,9 @@ export async function resolveNames(
 
 /** Points findings at `template` instead of a `template_vmid` that the entry did not write. */
 export function withWrittenFields(
-  verdicts: readonly PlanVerdict[],
+  verdicts: readonly CheckedEntry[],
   { pinned }: ResolvedNames,
-): PlanVerdict[] {
+): CheckedEntry[] {
   return verdicts.map((verdict) =>
     pinned.has(verdict.index)
       ? {

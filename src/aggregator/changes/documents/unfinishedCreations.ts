@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { groupBy } from '../../../base/groupBy.ts';
 import { parseJson } from '../../../base/parseJson.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import type { PlanVerdict } from '../../../contract/intent/plan.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
+import type { CheckedEntry } from '../findings/checkResult.ts';
 import type { PlanContext } from '../plan/makePlan.ts';
 
 /** Finds, in the stored runs, the guests that an apply created but did not migrate or start. */
@@ -26,7 +26,7 @@ export interface UnfinishedCreation {
 /** Returns the unfinished creations among the entries whose guests exist, by VMID. */
 export async function findUnfinishedCreations(
   diffs: readonly IntentDiff[],
-  verdicts: readonly PlanVerdict[],
+  verdicts: readonly CheckedEntry[],
   { listCreationSteps }: Pick<PlanContext, 'listCreationSteps'>,
 ): Promise<Map<number, UnfinishedCreation>> {
   const vmids = verdicts

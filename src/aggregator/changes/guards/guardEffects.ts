@@ -1,7 +1,7 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { distinct, type ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import type { Effect } from '../../../contract/operate/effects.ts';
 import { orNull } from '../../../http/orNull.ts';
-import { advice, blocked, warning } from '../preflight/findings.ts';
+import { advice, blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { effectStopWarnings } from '../preflight/stopWarnings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toNewJob } from './backups/jobEdit.ts';
@@ -44,14 +44,14 @@ export async function effectFindings(
   effects: readonly Effect[],
   subject: EffectSubject,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
-  const unchecked = new Set<string>();
+): Promise<CheckResult[]> {
+  const unchecked: ExplainedFinding[] = [];
   const refusal = await guardEffects(effects, subject, probe.collecting(unchecked));
   if (refusal !== null) return [blocked(refusal.code, refusal.message)];
   const stops = (await orNull(effectStopWarnings(probe, effects, subject))) ?? [];
   return [
-    ...stops.map(({ text, losesData }) => warning(losesData ? 'disk_missing' : 'cannot_start', text)),
-    ...[...unchecked].map((text) => advice('not_checked', text)),
+    ...stops.map((stop) => warning(stop.rank === 'loses_data' ? 'disk_missing' : 'cannot_start', stop)),
+    ...distinct(unchecked).map((finding) => advice('not_checked', finding)),
   ];
 }
 
@@ -81,8 +81,10 @@ async function guardEffect(
       return firstRefusal(stopRules, { probe, guest });
     case 'restartGuest': {
       // Unlike a stop, the change promises that the guest comes back.
-      const loss = (await effectStopWarnings(probe, [effect], guest)).find(({ losesData }) => losesData);
-      return loss === undefined ? null : { code: 'disk_missing', message: loss.text };
+      const loss = (await effectStopWarnings(probe, [effect], guest)).find(
+        ({ rank }) => rank === 'loses_data',
+      );
+      return loss === undefined ? null : { code: 'disk_missing', message: loss.explanation };
     }
     case 'removeSnapshot':
       return firstRefusal(snapshotWorkRules, { ...effect, request: await api.findOpenRequest?.(vmid) });

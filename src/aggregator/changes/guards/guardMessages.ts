@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, informs, unchecked } from '../../../contract/findingCatalog.ts';
 
 /** The refusals of starting or recovering a guest, of disturbing other work, and of unchecked changes. */
-export const guardMessages = defineMessages('guard', {
+export const guardMessages = defineFindings('guard', {
   privilegeOnPath: '{privilege} on {path}',
   checkNeeds: 'For that check, the API token needs {privileges}.',
   strictRefusal: 'Grant that access and try again, or turn off "guards.strict" to accept unchecked changes.',
@@ -27,8 +27,11 @@ export const guardMessages = defineMessages('guard', {
     '{guest} on {cluster} could not be read. Check that the API token has VM.Audit on it, and try again.',
   replacementOffline:
     '{guest} on {cluster} cannot be reached, and may still run. Shut it down when it responds, and turn off its Start at boot. If it stays off, start this guest in Proxmox.',
-  replacementLastSeenOff:
+  replacementLastSeenOff: unchecked(
+    'Second copy',
+    'Not checked, but last seen off',
     'Its copy, {guest} on {cluster}, cannot be reached. It was off when last seen. Make sure that it still is.',
+  ),
   replacementStartsAtBoot: '{guest} on {cluster} has Start at boot. Turn that off first.',
   sourceLostMeanwhile:
     'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',
@@ -41,11 +44,21 @@ export const guardMessages = defineMessages('guard', {
     'The remaining nodes have newer data of this guest than its backup. To use that, keep its node off, run "{command}" as root, and start the guest. To restore it anyway, choose a backup.',
   copyIsNewer:
     'Its copy from an earlier recovery has newer data. Back that up, and recover from its cluster. To discard that data, choose a backup.',
-  copyUnknown:
+  copyUnknown: unchecked(
+    'Earlier copy',
+    'Not checked',
     'The copy from an earlier recovery cannot be checked. Make sure that it is off too. If it has newer backups, recover from its cluster instead.',
-  copyExists:
+  ),
+  copyExists: informs(
+    'Copy',
+    'Already exists as {guest}',
     'The target already has this guest as {guest}. To put back its settings, continue with the existing copy.',
-  copyElsewhere: 'A copy of this guest is already running on another cluster.',
+  ),
+  copyElsewhere: informs(
+    'Copy',
+    'Runs on another cluster',
+    'A copy of this guest is already running on another cluster.',
+  ),
   stoppedCopy:
     '{guest} on the target is a copy of this guest, and may be outdated. Choose whether to continue with the existing copy, or to restore the backup beside it.',
   copyStartsAtBoot: 'Another copy of this guest has Start at boot. Turn that off first.',

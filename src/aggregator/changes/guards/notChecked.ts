@@ -1,7 +1,9 @@
 import { joinSentences } from '../../../base/text.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import type { Finding } from '../../../contract/finding.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { blocked, firstBlocker, warning } from '../preflight/findings.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { guardMessages as messages } from './guardMessages.ts';
 import type { Refusal } from './rules.ts';
 
@@ -9,6 +11,8 @@ import type { Refusal } from './rules.ts';
 
 export interface HiddenFact {
   readonly code: string;
+  /** Names the missing check. */
+  readonly finding: Finding;
   /** Says what was not checked. */
   readonly text: string;
   /** The privileges that the check needs, each with its path. */
@@ -19,14 +23,15 @@ export interface HiddenFact {
 export const toSeeAllGuests = { 'VM.Audit': '/vms', 'Sys.Audit': '/' };
 
 /** Returns a blocker with `guards.strict`. Otherwise, returns a warning and adds it to `api.unchecked`. */
-export function notChecked(api: ClusterApi, { code, text, needs }: HiddenFact): PlanFinding {
+export function notChecked(api: ClusterApi, { code, finding, text, needs }: HiddenFact): CheckResult {
   const privileges = Object.entries(needs)
     .map(([privilege, path]) => messages.privilegeOnPath({ privilege, path }))
     .join(', ');
   const message = joinSentences(text, messages.checkNeeds({ privileges }));
   if (api.hasStrictGuards?.()) return blocked(code, joinSentences(message, messages.strictRefusal()));
-  api.unchecked?.add(message);
-  return warning(code, message);
+  const explained = explain(finding, message);
+  api.unchecked?.push(explained);
+  return warning(code, explained);
 }
 
 /** Like {@link notChecked}, for a rule that returns only refusals. */

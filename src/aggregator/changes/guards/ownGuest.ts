@@ -1,12 +1,11 @@
 import { networkInterfaces } from 'node:os';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readMembership } from '../probe/membership.ts';
@@ -30,7 +29,7 @@ export function readLocalMacAddresses(): string[] {
 export async function ownGuestBlocker(
   api: ClusterApi,
   { node, kind, vmid }: GuestAddress,
-): Promise<PlanFinding | null> {
+): Promise<CheckResult | null> {
   const addresses = (await api.localMacAddresses?.()) ?? [];
   if (addresses.length === 0) return null;
   const { name, nics } = parseGuestConfig(

@@ -1,7 +1,7 @@
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import { optionFormats } from './deviceOptions.ts';
 import type { DesiredDevice } from './devices.ts';
 import { importedImage } from './devices.ts';
@@ -18,8 +18,8 @@ type Kind = 'qemu' | 'lxc';
  * the resolved key is checked, whichever field it came from. Otherwise, a payload could set any parameter, including
  * `delete`.
  */
-export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+export function deviceFindings({ kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>): CheckResult[] {
+  const findings: CheckResult[] = [];
   const blocked = (code: string, message: string, field: string): void => {
     findings.push({ code, verdict: 'blocked', message, field });
   };

@@ -1,9 +1,9 @@
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 
 /** Finds devices that must be unique within a guest but are not. */
@@ -13,7 +13,7 @@ import { guestSettingMessages } from './guestSettingMessages.ts';
  *
  * @param settings the configuration after the change
  */
-function cloudInitDriveFindings(settings: PveParams): PlanFinding[] {
+function cloudInitDriveFindings(settings: PveParams): CheckResult[] {
   const [first, second] = Object.entries(settings).flatMap(([key, value]) =>
     isDiskKey('qemu', key) && parseDisk(key, String(value)).role === 'cloudInit' ? [key] : [],
   );
@@ -34,9 +34,9 @@ function cloudInitDriveFindings(settings: PveParams): PlanFinding[] {
  *
  * @param settings the configuration after the change
  */
-function interfaceNameFindings(settings: PveParams): PlanFinding[] {
+function interfaceNameFindings(settings: PveParams): CheckResult[] {
   const byName = new Map<string, string>();
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   for (const [key, value] of Object.entries(settings)) {
     const name = isNicKey(key) ? parsePropertyString(String(value)).pairs.get('name') : undefined;
     if (name === undefined) continue;
@@ -58,6 +58,6 @@ function interfaceNameFindings(settings: PveParams): PlanFinding[] {
  *
  * @param settings the configuration after the change
  */
-export function duplicateDeviceFindings(kind: 'qemu' | 'lxc', settings: PveParams): PlanFinding[] {
+export function duplicateDeviceFindings(kind: 'qemu' | 'lxc', settings: PveParams): CheckResult[] {
   return kind === 'lxc' ? interfaceNameFindings(settings) : cloudInitDriveFindings(settings);
 }

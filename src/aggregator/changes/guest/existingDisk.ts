@@ -1,8 +1,8 @@
 import { cdMedium } from '../../../base/cdDrive.ts';
 import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import { type DesiredDevice, isFirmwareDisk, sourceOf } from './devices.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 
@@ -10,7 +10,7 @@ import { guestSettingMessages } from './guestSettingMessages.ts';
 
 /** The planned change to an existing disk. */
 export interface DiskChangePlan {
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
   /** The new size in GiB; `null` when the size is unchanged. */
   readonly newSizeGib: number | null;
 }

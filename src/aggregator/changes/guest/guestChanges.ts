@@ -10,8 +10,9 @@ import {
   optionValue,
 } from '../../../contract/intent/options/guestOptions.ts';
 import { decodeSshKeys } from '../../../contract/intent/options/optionCodecs.ts';
-import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanChange } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import { removedNics, removedOptions, withoutOptions } from './deviceResets.ts';
 import { duplicateDeviceFindings } from './duplicateDevices.ts';
 import { changeableOptions, planDiskChange, withMedium } from './existingDisk.ts';
@@ -35,7 +36,7 @@ export interface GuestChanges {
   /** The whole configuration afterward. */
   readonly config: GuestConfigValues;
   /** Requested changes that a configuration update cannot make. */
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
 }
 
 /** Compares an entry with a configuration. What the entry neither lists nor resets stays as it is, unless it is complete. */
@@ -88,7 +89,7 @@ export function guestChanges(
 function deviceChanges({ kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>, live: GuestConfigValues) {
   const values: Record<string, string> = {};
   const resized = new Map<string, number>();
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const nics = desiredNics(payload);
   const disks = desiredDisks(kind, payload);
   for (const nic of nics) {

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, informs, weakens } from '../../../contract/findingCatalog.ts';
 
 /** Plan findings about the devices, addresses and other settings in a payload. */
-export const guestSettingMessages = defineMessages('guestSetting', {
+export const guestSettingMessages = defineFindings('guestSetting', {
   notNetworkDevice: '{key} is not a network interface. Use a name such as net0.',
   notVmDisk: '{key} is not a VM disk. Use a name such as scsi0.',
   notContainerVolume: '{key} is not a container volume. Use a name such as mp0.',
@@ -42,17 +42,26 @@ export const guestSettingMessages = defineMessages('guestSetting', {
     'NetBox has only a shortened copy of the name {name}, so an edit would cut it off. Rename the guest in Proxmox.',
   notesShortened:
     'NetBox has only an incomplete copy of the first line of the notes, so this edit would lose text. Edit the notes in Proxmox, or write a new description.',
-  firstLineKept:
+  firstLineKept: informs(
+    'Notes',
+    'The old first line stays',
     'NetBox had only an incomplete copy of the first line of the notes. That line is kept below the new description.',
-  nameKept:
+  ),
+  nameKept: informs(
+    'Name',
+    'Stays {name}',
     '{guest} will keep the name {name} because its NetBox name "{netBoxName}" is not valid in Proxmox.',
+  ),
   cpusNotDivisible:
     '{cpus} vCPUs cannot be divided evenly among the {sockets} sockets of {guest}. Choose a multiple of {sockets}.',
   hiddenPassword: 'set (hidden)',
   hiddenUserData: 'user data (hidden)',
 
-  dnsServerIsHostName:
+  dnsServerIsHostName: weakens(
+    'DNS server',
+    '{server} is not an IP address',
     '{server} is a host name, which the guest cannot resolve without a DNS server. Use its IP address.',
+  ),
   invalidDnsServer: '{server} is not a valid DNS server address. Use an IP address such as 10.0.0.53.',
   incompletePublicKey: 'Public key {position} is incomplete. Copy the whole line from its .pub file.',
   invalidIpConfigPart: '{text} is not a valid IP setting. It must start with ip=, gw=, ip6= or gw6=.',

@@ -2,7 +2,6 @@ import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestNameSchema } from '../../../contract/intent/options/valueSchemas.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import {
   hasOmissionMark,
@@ -12,6 +11,7 @@ import {
 } from '../../../netbox/desired/notes.ts';
 import { isSyncTag } from '../../../netbox/desired/sharedObjects.ts';
 import { defaultGuestName, isEditOfTruncatedName, matchesGuestName } from '../../../netbox/nameResolver.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { parseTags } from './tags.ts';
 
@@ -20,7 +20,7 @@ import { parseTags } from './tags.ts';
 /** A diff with its NetBox fields resolved, and findings for those that could not be. */
 export interface ResolvedDiff {
   readonly diff: ParsedDiff;
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
 }
 
 /**
@@ -38,23 +38,17 @@ export function resolveNetBoxFields(
 ): ResolvedDiff {
   const { netbox_name: netBoxName, cpu_total: cpus, notes_title: title, ...rest } = diff.payload;
   const { netbox_tags: tags, ...payload } = rest;
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const currentName = live.name ?? live.hostname ?? defaultGuestName(payload.vmid);
   if (netBoxName !== undefined && !matchesGuestName(netBoxName, currentName)) {
     if (isEditOfTruncatedName(netBoxName, currentName))
-      findings.push(shortened('name', 'blocked', guestSettingMessages.nameShortened({ name: currentName })));
+      findings.push(blocked(shortened, guestSettingMessages.nameShortened({ name: currentName }), 'name'));
     else if (guestNameSchema.safeParse(netBoxName).success) payload.name = netBoxName;
-    else
-      findings.push({
-        code: reasonCodes.nameUnchanged,
-        verdict: 'warning',
-        message: guestSettingMessages.nameKept({
-          guest: guestLabel({ kind: diff.kind, vmid: payload.vmid }),
-          name: currentName,
-          netBoxName,
-        }),
-        field: 'name',
-      });
+    else {
+      const guest = guestLabel({ kind: diff.kind, vmid: payload.vmid });
+      const finding = guestSettingMessages.nameKept.finding({ guest, name: currentName, netBoxName });
+      findings.push(warning(reasonCodes.nameUnchanged, finding, 'name'));
+    }
   }
   const sockets = Number(live.sockets ?? 1);
   const currentCpus = configuredCpus(diff.kind, live) ?? reportedCpus;
@@ -86,8 +80,8 @@ export function resolveNetBoxFields(
     if (isLossy)
       findings.push(
         hasOmissionMark(title)
-          ? shortened('description', 'blocked', guestSettingMessages.notesShortened())
-          : shortened('description', 'warning', guestSettingMessages.firstLineKept()),
+          ? blocked(shortened, guestSettingMessages.notesShortened(), 'description')
+          : warning(shortened, guestSettingMessages.firstLineKept.finding(), 'description'),
       );
   }
   if (tags !== undefined) {
@@ -97,9 +91,7 @@ export function resolveNetBoxFields(
   return { diff: { ...diff, payload }, findings };
 }
 
-function shortened(field: string, verdict: PlanFinding['verdict'], message: string): PlanFinding {
-  return { code: 'text_shortened', verdict, message, field };
-}
+const shortened = 'text_shortened';
 
 /** Returns a guest's total vCPU count, or `null` for a container without a limit. */
 export function configuredCpus(

@@ -1,8 +1,8 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import { ipConfigOf } from './cloudInit.ts';
 import { desiredNics } from './guestParams.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
@@ -14,9 +14,9 @@ import { isPublicKey } from './publicKey.ts';
  */
 
 /** Returns findings for the addresses and public keys that Proxmox would reject. */
-export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): PlanFinding[] {
+export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): CheckResult[] {
   const { kind, payload } = diff;
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const blocked = (field: string, message: string): void => {
     findings.push({ code: 'network_invalid', verdict: 'blocked', message, field });
   };
@@ -35,12 +35,13 @@ export function networkFindings(diff: Pick<ParsedDiff, 'kind' | 'payload'>): Pla
     for (const server of payload.cloud_init?.dns_servers ?? []) {
       if (isAddress(server)) continue;
       if (dnsName.test(server) && !/^[\d.]+$/.test(server))
-        findings.push({
-          code: reasonCodes.dnsServerNotAnAddress,
-          verdict: 'warning',
-          message: guestSettingMessages.dnsServerIsHostName({ server }),
-          field: 'cloud_init.dns_servers',
-        });
+        findings.push(
+          warning(
+            reasonCodes.dnsServerNotAnAddress,
+            guestSettingMessages.dnsServerIsHostName.finding({ server }),
+            'cloud_init.dns_servers',
+          ),
+        );
       else blocked('cloud_init.dns_servers', guestSettingMessages.invalidDnsServer({ server }));
     }
   for (const [index, line] of (payload.cloud_init?.ssh_keys ?? []).entries())

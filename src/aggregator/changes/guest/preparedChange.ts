@@ -1,8 +1,10 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
+import type { Finding } from '../../../contract/finding.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { HaConsequence, PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanChange } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import type { CheckResult, HaEffect } from '../findings/checkResult.ts';
 import { sourceOf } from './devices.ts';
 
 /** Types for a checked change and the Proxmox calls that apply it. */
@@ -60,9 +62,11 @@ export interface GuestSize {
  * exactly what the plan showed.
  */
 export interface PreparedChange {
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
   readonly changes: readonly PlanChange[];
-  readonly ha: readonly HaConsequence[];
+  readonly ha: readonly HaEffect[];
+  /** What a deletion destroys. */
+  readonly loss?: Finding;
   /** Whether a deletion leaves the guest's replicas. */
   readonly keepsReplicas?: boolean;
   readonly calls: readonly PreparedCall[];
@@ -92,7 +96,7 @@ export interface PreparedChange {
 
 /** Returns a change that was blocked before any call was prepared. */
 export function blockedChange(
-  findings: readonly PlanFinding[],
+  findings: readonly CheckResult[],
   fingerprint: string,
   name: string | null,
   node: string | null,

@@ -15,6 +15,7 @@ import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts'
 import type { ClusterApi } from '../clusterAccess.ts';
 import { compareFailover } from '../consequences/compareFailover.ts';
 import { newGuest } from '../consequences/guestTransitions.ts';
+import { warning } from '../findings/checkResult.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { blockedChange, type GuestSize, type PreparedChange } from '../guest/preparedChange.ts';
 import { storageChoices } from '../operations/storageChoices.ts';
@@ -22,7 +23,6 @@ import { type CheckedTarget, isRiskOrUnknown, rankTargets } from '../operations/
 import { createBudgets } from '../plan/budgets.ts';
 import { prepareChange } from '../plan/makePlan.ts';
 import { plannedPlacementQuery } from '../plan/planPlacement.ts';
-import { warning } from '../preflight/findings.ts';
 import { acceptsNewVolumes, hasArmCpu, type StorageFacts } from '../probe/clusterFacts.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
@@ -115,7 +115,9 @@ async function checkNode(
   const format =
     kind === 'qemu' ? snapshotFormat(storages.find((row) => row.storage === storage)?.type) : null;
   const detour =
-    prepared?.relocation === undefined ? [] : [warning('clone_migrated', guidedChangeMessages.copiedTwice())];
+    prepared?.relocation === undefined
+      ? []
+      : [warning('clone_migrated', guidedChangeMessages.copiedTwice.finding())];
   const memoryBytes = prepared?.size?.memoryBytes ?? null;
   const freeMemoryBytes = freeMemoryAfter(
     plannedPlacementQuery(toPlacementNode(facts, node, cacheBytes), { kind, memoryBytes, requirements: {} }),

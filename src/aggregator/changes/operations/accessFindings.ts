@@ -1,7 +1,6 @@
 import { joinSentences } from '../../../base/text.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { privilegeNames, rightsOfOperation } from '../../../contract/config/accessLevels.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationName, operations } from '../../../contract/operate/operations.ts';
@@ -9,8 +8,8 @@ import { requiredPrivileges } from '../../../contract/operate/privileges.ts';
 import { readTokenFacts } from '../access/checkAccess.ts';
 import { findUnmetPrivileges } from '../access/tokenPrivileges.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import type { IntentActor } from '../intentActor.ts';
-import { blocked } from '../preflight/findings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -31,8 +30,8 @@ export async function accessFindings(
     /** The pool that the guest of these steps is created in, and whose privileges it will have. */
     readonly creationPool?: string | undefined;
   },
-): Promise<PlanFinding[]> {
-  const findings = new Map<string, PlanFinding>();
+): Promise<CheckResult[]> {
+  const findings = new Map<string, CheckResult>();
   for (const { operation, vmid = null, node = null, options } of steps) {
     const permission = findMissingPermission(operation, actor, kind);
     const requirements = requiredPrivileges(operation, { vmid, node }, options)
@@ -78,7 +77,7 @@ export function stepPrivilegeFindings(
   subject: Parameters<typeof requiredPrivileges>[1],
   options: unknown,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const requirements = requiredPrivileges(name, subject, options).map(
     ({ privileges, path, otherPath = path }) => ({
       privileges,
@@ -92,7 +91,7 @@ export function stepPrivilegeFindings(
 /** Refuses a step for which the token lacks a privilege. It also names those that only later checks would find. */
 export async function findPrivilegeBlocker(
   ...[name, subject, options, probe]: Parameters<typeof stepPrivilegeFindings>
-): Promise<PlanFinding | null> {
+): Promise<CheckResult | null> {
   const [first, ...others] = await stepPrivilegeFindings(name, subject, options, probe);
   if (first === undefined) return null;
   const checked = requiredPrivileges(name, subject, options).flatMap(({ privileges }) => privileges);

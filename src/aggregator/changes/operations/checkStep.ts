@@ -2,6 +2,8 @@ import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { redactText } from '../../../base/redact.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
+import { type Finding, worstFirst } from '../../../contract/finding.ts';
+import { about, distinct, type ExplainedFinding, explanationsOf } from '../../../contract/findingCatalog.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
@@ -15,6 +17,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi, IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
 import type { Previewer } from '../consequences/proposal.ts';
+import { toRiskFinding } from '../findings/outageRiskFindings.ts';
 import { guardEffects } from '../guards/guardEffects.ts';
 import { decideOutage, describeRisks, outageOf } from '../guards/nodes/outageGuard.ts';
 import { outageMessages } from '../guards/nodes/outageMessages.ts';
@@ -28,6 +31,7 @@ import { findPrivilegeBlocker } from './accessFindings.ts';
 import { describeRefusal } from './describeRefusal.ts';
 import { guardHaMoves } from './guardHaMoves.ts';
 import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
+import { readMainEffects, subjectOf } from './mainEffects.ts';
 import type { Operation, StepBlocker } from './operation.ts';
 import { noOpResult } from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
@@ -62,7 +66,7 @@ export interface CheckOptions {
 interface CheckedStep {
   readonly subject: Subject;
   /** The warnings of the rules that could not check it. */
-  readonly unchecked: readonly string[];
+  readonly unchecked: readonly ExplainedFinding[];
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -82,7 +86,7 @@ export async function checkStep(
 ): Promise<CheckedStep | StepRejection> {
   const { cluster, actor, settings, withStoreRetry, preview } = checkOptions;
   const { operation, options, expectedName } = step;
-  const unchecked = new Set<string>();
+  const unchecked: ExplainedFinding[] = [];
   const api: ClusterApi = {
     ...cluster.api,
     unchecked,
@@ -149,7 +153,7 @@ export async function checkStep(
       (hasOptions
         ? await guardHaMoves(toRequestStep(step), subject, probe, { cluster: { ...cluster, api }, preview })
         : null);
-    if (blocker === null) return { subject, unchecked: [...unchecked] };
+    if (blocker === null) return { subject, unchecked: distinct(unchecked) };
     const offersRoot =
       blocker.code === 'token_lacks_privilege' &&
       !api.forRoot &&
@@ -178,7 +182,7 @@ export async function checkStep(
 
 /** Offers the command for `root`, or else says what refuses that too. */
 async function adviseRootCommand(step: ParsedStep, options: CheckOptions): Promise<string | undefined> {
-  const api = { ...options.cluster.api, forRoot: { unchecked: new Set<string>() } };
+  const api = { ...options.cluster.api, forRoot: { unchecked: [] } };
   const checked = await checkStep(step, { ...options, cluster: { ...options.cluster, api } });
   if ('subject' in checked) return rootCommandMessages.available({ name: cliCommandOf(step.name) });
   // Some checks, such as that of a migration, need the missing privilege themselves.
@@ -223,22 +227,38 @@ export async function toStepCheck(
     };
   const { subject, unchecked } = checked;
   const effects = effectsOf(name, options);
-  const [stops, own] = await Promise.all([
+  const [stops, own, main] = await Promise.all([
     orNull(effectStopWarnings(probe, effects, subject)),
-    operation.notes && orNull(operation.notes(subject, probe.api, options, probe)),
+    operation.findings && orNull(operation.findings(subject, probe.api, options, probe)),
+    orNull(readMainEffects(name, subject, options, probe)),
   ]);
-  if (stops === null || own === null) probe.api.forRoot?.unchecked.add(rootCommandMessages.notesUnread());
-  const notes = [...new Set([...(stops ?? []).map(({ text }) => text), ...(own ?? []), ...unchecked])];
+  const unread = [stops, own, main].includes(null) ? [rootCommandMessages.notesUnread.finding()] : [];
+  if (stops === null || own === null) probe.api.forRoot?.unchecked.push(...unread);
+  const found = distinct([...(stops ?? []), ...(own ?? []), ...unchecked]);
+  const notes = explanationsOf(found);
+  // A guest that stays down, or a risk for the cluster, is worse than the outage that the user has asked for.
+  const rank = (risks: readonly Finding[]): Finding[] =>
+    worstFirst(
+      about(subjectOf(subject), [
+        ...risks,
+        ...(stops ?? []),
+        ...(main ?? []),
+        ...found.slice(stops?.length),
+        ...unread,
+      ]),
+    );
   const ready: StepCheck = {
     verdict: 'ready',
     reason: null,
     message: null,
     ...((notes.length > 0 || (own != null && subject.vmid === null)) && { notes }),
-    ...(stops?.[0] && { stop_risk: stops[0].losesData ? 'loses_data' : 'stays_down' }),
+    ...(stops?.[0] && { stop_risk: stops[0].rank === 'loses_data' ? 'loses_data' : 'stays_down' }),
+    ranked_findings: rank([]),
   };
   const outage = options === undefined ? undefined : outageOf(effects, subject.node);
   if (outage === undefined) return { ...ready, message: notes.join(' ') || null };
   const { risks, isEnforced, refusal } = await decideOutage(outage, checkOptions);
+  ready.ranked_findings = rank(risks.map(toRiskFinding));
   if (refusal !== null)
     return { ...ready, risks, verdict: 'refused', reason: riskNotAccepted, message: refusal };
   if (isEnforced || risks.length === 0) return { ...ready, risks };

@@ -1,6 +1,7 @@
 import { type Clock, delay } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { about, explain, explanationsOf } from '../../../contract/findingCatalog.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import { effectsOf } from '../../../contract/operate/operations.ts';
 import { finding } from '../../../ha/localResources/placementQuery.ts';
@@ -11,6 +12,7 @@ import { powerOffWarnings } from '../../../ha/prediction/storageOutage.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { guardEffects } from '../guards/guardEffects.ts';
 import { type ReadableCluster, readOutageInputs } from '../guards/nodes/readOutageInputs.ts';
 import { guardMove } from '../guards/replicas/haMoves.ts';
@@ -21,6 +23,7 @@ import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readHaOptions } from '../probe/haOptions.ts';
 import { LiveHaRules } from '../probe/liveHaRules.ts';
 import { DrainAssignment } from './drainAssignment.ts';
+import { drainFindings } from './drainFindings.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import {
   assessMigration,
@@ -61,7 +64,15 @@ export async function planDrain(
   const migrated = new Set(plan.steps.filter(({ action }) => action !== 'shutdown').map(sidOf));
   const risks =
     snapshot === null ? check.risks.map(({ text }) => text) : powerOffWarnings(snapshot, check, migrated);
-  return { ...plan, warnings: [...risks, ...plan.warnings] };
+  const isUnsafe = (text: string): boolean => check.risks.some((risk) => risk.text === text);
+  const afterward = risks.map((text) =>
+    explain((isUnsafe(text) ? checkMessages.unsafePowerOff : checkMessages.powerOffEffects).finding(), text),
+  );
+  return {
+    ...plan,
+    warnings: [...risks, ...plan.warnings],
+    ranked_findings: [...(plan.ranked_findings ?? []), ...about({ kind: 'node', name: node }, afterward)],
+  };
 }
 
 /**
@@ -139,7 +150,7 @@ export async function assessDrain(
       migrations.set(guest.vmid, error.message);
       return error;
     });
-    const objection = blocker?.message ?? (await stopWarnings(probe, [{ ...guest, node }]))[0]?.text;
+    const objection = blocker?.message ?? (await stopWarnings(probe, [{ ...guest, node }]))[0]?.explanation;
     if (objection !== undefined)
       steps[index] = {
         ...step,
@@ -148,11 +159,13 @@ export async function assessDrain(
         reason: objection.includes(step.reason ?? '') ? objection : joinSentences(objection, step.reason),
       };
   }
+  const refills = willRefill ? [migrationCheckMessages.haRebalances.finding({ node })] : [];
   const plan = {
     node,
     steps: steps.sort((a, b) => stepOrder.indexOf(a.action) - stepOrder.indexOf(b.action)),
     stopped: guestsOnNode.length - running.length,
-    warnings: willRefill ? [migrationCheckMessages.haRebalances({ node })] : [],
+    warnings: explanationsOf(refills),
+    ranked_findings: [...drainFindings(steps), ...refills],
   };
   // Like a lock, the state of a replica is temporary.
   const isHeldByReplica = (vmid: number, { targets }: MigrationAssessment): boolean =>

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, informs, later, outage } from '../../../contract/findingCatalog.ts';
 
 /** Blockers, recovery hints and option choices of the operations on a guest. */
-export const guestStepMessages = defineMessages('guestStep', {
+export const guestStepMessages = defineFindings('guestStep', {
   isTemplate: '{guest} is a template.',
   wrongState: '{guest} is {status}.',
   leftLocked: 'See the task log, then unlock the guest in Proxmox before you try again.',
@@ -40,17 +40,27 @@ export const guestStepMessages = defineMessages('guestStep', {
   poolHidden: 'The pool of {guest} is not known. Grant Pool.Audit on /pool to the API token.',
   diskNotGrowable: '{guest} has no disk {disk} that Proxmox can grow. Check the name of the disk.',
   noGrowableDisks: 'The guest has no disk that Proxmox can grow.',
-  diskWillGrow: '{disk} will grow from {current} to {size} GiB.',
+  diskWillGrow: informs(
+    'Disk {disk}',
+    '{current} → {size} GiB',
+    '{disk} will grow from {current} to {size} GiB.',
+  ),
   sizeChoice: '{size}, which is {added} more',
-  extendInsideVm:
+  extendInsideVm: later(
+    'File system',
+    'Extend it inside the VM',
     'The VM can use the new space only after you extend its partition and file system, for example with growpart and resize2fs, or with Disk Management on Windows.',
+  ),
   diskUnknown: '{guest} has no disk {disk}.',
   diskInSnapshot:
     'Snapshot {snapshot} of {guest} uses {disk}, so the original cannot be deleted. Delete the snapshot first.',
   storageNotForDisks:
     'Node {node} has no storage named {storage} that allows guest disks and that the API token may use. Choose another, or check its content types (Disk image for a VM, Container for a container) and the privilege Datastore.AllocateSpace.',
-  rebootWithoutQuorum:
+  rebootWithoutQuorum: outage(
+    'Restart',
+    'May stay off without quorum',
     '{offline} of {total} nodes are offline, so the cluster may have no quorum. Proxmox would then stop {guest} and refuse to start it again. Reboot it from inside, or wait for the nodes.',
+  ),
   noDisks: 'The guest has no disks with a known size.',
   diskOnStorage: '{size} on {storage}',
   diskOnHost: '{size} on the host',

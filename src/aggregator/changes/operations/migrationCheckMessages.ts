@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, later } from '../../../contract/findingCatalog.ts';
 
 /** Reasons why a guest cannot migrate, and details of migration targets and drain plans. */
-export const migrationCheckMessages = defineMessages('migrationCheck', {
+export const migrationCheckMessages = defineFindings('migrationCheck', {
   alreadyMigrating: '{guest} is already migrating. Wait for the migration to finish.',
   haAlreadyMoving: 'HA is already moving {guest}. Wait for it to finish.',
   otherRunMigrating: '{guest} is already being migrated by another operation.',
@@ -34,8 +34,11 @@ export const migrationCheckMessages = defineMessages('migrationCheck', {
   noOtherNode: 'No other nodes are available.',
   relocateOrShutDown:
     'Shut down the guest, or use HA to relocate it. Relocating restarts the guest on another node.',
-  haRebalances:
+  haRebalances: later(
+    'HA',
+    'Will move guests back to {node}',
     'Automatic rebalancing will move HA guests back to {node} unless the node is in maintenance mode.',
+  ),
   haTargetUnknown: 'Cannot determine whether HA will move the guest when the node enters maintenance mode.',
   haTargetUnsafe: 'HA will select {node} as the target when maintenance mode is enabled. {reason}',
   haIgnoresStorage:

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
@@ -133,13 +134,13 @@ export interface Operation<Target extends Subject, Options> {
     api: ClusterApi,
     users?: readonly string[],
   ): StepBlocker | null | Promise<StepBlocker | null>;
-  /** Returns the side effects that a user should know before confirming the operation, as sentences. All steps of a check share `probe`. */
-  notes?(
+  /** Returns what a user should know before confirming the operation, apart from its entry in `mainEffects.ts`. All steps of a check share `probe`. */
+  findings?(
     subject: Target,
     api: ClusterApi,
     options: Options | undefined,
     probe: ClusterProbe,
-  ): Promise<string[]>;
+  ): Promise<ExplainedFinding[]>;
   /** Returns the options without their secrets, for the store and the journal. Default: all options. */
   redactOptions?(options: Options): Options;
   /** Builds the call. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../base/lifecycle.ts';
+import { explanationsOf } from '../../../contract/findingCatalog.ts';
 import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../contract/operate/operations.ts';
 import { effectsOf } from '../../../contract/operate/operations.ts';
@@ -81,7 +82,8 @@ export async function executeOperationStep(
     const guest = subject?.kind == null ? {} : { kind: subject.kind, name: subject.name };
     return finishItem({ ...started, ...guest }, clock, status, reason, message);
   }
-  const { subject, unchecked } = checkResult;
+  const { subject } = checkResult;
+  const unchecked = explanationsOf(checkResult.unchecked);
   const { kind, vmid, node, name } = subject;
   const request = outageOf(effectsOf(step.name, step.options), subject.node);
   const decision = request && (await claimOutage(request, queued, options.store.runs, options));

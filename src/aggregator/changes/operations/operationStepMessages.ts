@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import { defineFindings, later, outage } from '../../../contract/findingCatalog.ts';
 
 /** Rejections and results that are common to all operations, and those of node operations. */
-export const operationStepMessages = defineMessages('operationStep', {
+export const operationStepMessages = defineFindings('operationStep', {
   nodeLabel: 'node {node}',
   unnamedSubject: 'the target',
   guestStatus: 'The guest is {state} on {node}.',
@@ -48,8 +48,16 @@ export const operationStepMessages = defineMessages('operationStep', {
   serviceMissing: '{node} has no service or OSD named {service}. Check the node and the name.',
   serviceDisabled:
     '{service} is disabled on {node}. If it should run, run "systemctl enable --now {service}" there.',
-  firewallNote: 'If the firewall is enabled, its rules will apply to the node and its guests at once.',
-  lxcfsNote: 'Running containers will use the service only after they are restarted.',
+  firewallNote: outage(
+    'Firewall',
+    'Its rules may block connections at once',
+    'If the firewall is enabled, its rules will apply to the node and its guests at once.',
+  ),
+  lxcfsNote: later(
+    'Containers',
+    'Use it only after a restart',
+    'Running containers will use the service only after they are restarted.',
+  ),
   nodeRebooted: 'The node was rebooted.',
   nodeShutDown: 'The node was shut down.',
   nodePoweredOn: 'The node was powered on.',

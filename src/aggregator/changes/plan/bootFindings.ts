@@ -1,3 +1,5 @@
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 /** Warns about settings that Proxmox accepts, but with which a guest may not boot. */
 
 import { cdMedium } from '../../../base/cdDrive.ts';
@@ -6,9 +8,7 @@ import { parseDisk, parseDisks } from '../../../base/guestDisk.ts';
 import { parseFlag } from '../../../base/propertyString.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { bootDiskOf, bootOrderOf } from '../guest/bootDisk.ts';
-import { note, warning } from '../preflight/findings.ts';
 import { optionFindingMessages as messages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
@@ -19,7 +19,7 @@ export function bootFindings(
   kind: GuestKind,
   before: GuestConfigValues,
   after: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   const known = new Set(conflicts(kind, before).map(({ message }) => message));
   const hasSystem = parseDisks(before).some(({ role }) => role === 'data');
   return [
@@ -28,24 +28,24 @@ export function bootFindings(
   ];
 }
 
-function mayNotBoot(message: string, field: string): PlanFinding {
-  return warning('may_not_boot', message, field);
+function mayNotBoot(finding: ExplainedFinding, field: string): CheckResult {
+  return warning('may_not_boot', finding, field);
 }
 
-function conflicts(kind: GuestKind, config: GuestConfigValues): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+function conflicts(kind: GuestKind, config: GuestConfigValues): CheckResult[] {
+  const findings: CheckResult[] = [];
   const key = bootDiskOf(kind, config) ?? '';
   const { options } = parseDisk(key, config[key] ?? '');
   const controller = String(fieldValue(kind, 'scsi_controller', config));
   const isUefi = config.bios === 'ovmf';
   if (isUefi && config.efidisk0 === undefined)
-    findings.push(warning('efi_disk_missing', planFindingMessages.efiDiskMissing(), 'bios'));
+    findings.push(warning('efi_disk_missing', planFindingMessages.efiDiskMissing.finding(), 'bios'));
   if (busOf(key) === 'scsi' && /^(?:lsi|megasas)/.test(controller) && (isUefi || options.has('import-from')))
-    findings.push(mayNotBoot(messages.controllerNotBootable({ controller }), 'scsi_controller'));
+    findings.push(mayNotBoot(messages.controllerNotBootable.finding({ controller }), 'scsi_controller'));
   if (parseFlag(options.get('ro')) === true)
-    findings.push(mayNotBoot(messages.bootDiskReadOnly({ key }), 'disks'));
+    findings.push(mayNotBoot(messages.bootDiskReadOnly.finding({ key }), 'disks'));
   if (fieldValue(kind, 'display', config) === 'serial0' && config.serial0 === undefined)
-    findings.push(mayNotBoot(messages.displayWithoutSerial(), 'display'));
+    findings.push(mayNotBoot(messages.displayWithoutSerial.finding(), 'display'));
   return findings;
 }
 
@@ -53,8 +53,8 @@ function installedSystemFindings(
   kind: GuestKind,
   before: GuestConfigValues,
   after: GuestConfigValues,
-): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+): CheckResult[] {
+  const findings: CheckResult[] = [];
   const old = (field: Field): string => String(fieldValue(kind, field, before));
   const next = (field: Field): string => String(fieldValue(kind, field, after));
   const key = bootDiskOf(kind, before);
@@ -64,10 +64,10 @@ function installedSystemFindings(
     !next('machine').startsWith('pc-') &&
     before.machine === after.machine
   )
-    findings.push(note('machine_pinned', messages.machinePinned(), 'os_type'));
+    findings.push(note('machine_pinned', messages.machinePinned.finding(), 'os_type'));
   const drive = imageDriveBefore(key, after);
   if (key !== undefined && drive !== undefined && imageDriveBefore(key, before) === undefined)
-    findings.push(mayNotBoot(messages.bootsFromImage({ drive, key }), 'disks'));
+    findings.push(mayNotBoot(messages.bootsFromImage.finding({ drive, key }), 'disks'));
   return findings;
 }
 

@@ -1,12 +1,11 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PlacementNode } from '../../../ha/localResources/placementQuery.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { NodeBridges } from '../../collect/placement/nodeReads.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { desiredNics } from '../guest/guestParams.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { firstPlacementProblem, plannedPlacementQuery } from './planPlacement.ts';
@@ -22,7 +21,7 @@ export async function bridgeFindings(
   node: string,
   probe: ClusterProbe,
   current: Readonly<Record<string, string>> = {},
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const desired = desiredNics(payload).flatMap(({ key, value }) => {
     const bridge = parsePropertyString(value).pairs.get('bridge');
     const isUnchanged = bridge === parsePropertyString(current[key] ?? '').pairs.get('bridge');
@@ -31,7 +30,7 @@ export async function bridgeFindings(
   if (desired.length === 0) return [];
   const target = await readNetworks(node, probe);
   if (target === null)
-    return [warning('bridges_unknown', planFindingMessages.bridgesUnknown({ node }), 'nics')];
+    return [warning('bridges_unknown', planFindingMessages.bridgesUnknown.finding({ node }), 'nics')];
   return desired
     .filter(({ bridge }) => isBridgeMissing(target, bridge))
     .map(({ key, bridge }) =>
@@ -54,7 +53,7 @@ export async function inheritedBridgeFindings(
   overrides: PveParams,
   node: string,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const inherited = parseNics(config).flatMap(({ key, bridge }) =>
     bridge === null || key in overrides ? [] : [{ key, bridge }],
   );
@@ -65,7 +64,7 @@ export async function inheritedBridgeFindings(
     .map(({ key, bridge }) =>
       warning(
         'template_bridge_unknown',
-        planFindingMessages.templateBridgeMissing({ key, bridge, node }),
+        planFindingMessages.templateBridgeMissing.finding({ key, bridge, node }),
         'nics',
       ),
     );

@@ -1,10 +1,9 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
 import { formatFields } from '../guest/optionChanges.ts';
 import { requiresStop } from '../guest/requiresStop.ts';
-import { warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { changedOverrides } from './overrideFindings.ts';
@@ -20,7 +19,7 @@ export async function checkEffects(
   state: GuestState,
   { changes, params, cleared, resized, config }: GuestChanges,
   probe: ClusterProbe,
-): Promise<{ findings: PlanFinding[]; status: string | null; needsStatus: boolean }> {
+): Promise<{ findings: CheckResult[]; status: string | null; needsStatus: boolean }> {
   const { kind, payload } = diff;
   const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
     requiresStop(kind, key, state.live, String(params[key] ?? '')),
@@ -41,7 +40,7 @@ export async function checkEffects(
 }
 
 /** Names the desired settings that are saved, but not in effect yet. */
-export function alreadyPendingFindings(diff: ParsedDiff, { live, next }: GuestState): PlanFinding[] {
+export function alreadyPendingFindings(diff: ParsedDiff, { live, next }: GuestState): CheckResult[] {
   const missing = new Set(guestChanges(diff, next).changes.map(({ key }) => key));
   const keys = guestChanges(diff, live)
     .changes.map(({ key }) => key)
@@ -50,7 +49,7 @@ export function alreadyPendingFindings(diff: ParsedDiff, { live, next }: GuestSt
   return [
     warning(
       'waits_for_restart',
-      planFindingMessages.alreadyPending({ keys: formatFields(diff, keys), count: keys.length }),
+      planFindingMessages.alreadyPending.finding({ keys: formatFields(diff, keys), count: keys.length }),
     ),
   ];
 }

@@ -2,10 +2,9 @@ import { parseDisk, sizeGibOf } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import { cloudInitRows } from '../../../contract/intent/options/optionTable.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { type GuestChanges, guestChanges } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
-import { blocked } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { tagFindings } from '../preflight/tagFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -72,7 +71,7 @@ export async function configFindings(
   before: GuestConfigValues,
   update: WrittenConfig,
   context: SettingsContext,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const writesTags = 'tags' in update.params || update.cleared.includes('tags');
   return [
     ...(await tagFindings(
@@ -90,7 +89,7 @@ export async function viewableConfigFindings(
   before: GuestConfigValues,
   { params, cleared, config }: WrittenConfig,
   { owner, node, probe }: Omit<SettingsContext, 'budgets'>,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { kind, payload } = diff;
   const written = new Set([...Object.keys(params), ...cleared]);
   const writesCloudInit = Object.values(cloudInitRows).some(({ key }) => written.has(key));
@@ -111,7 +110,7 @@ async function cpuTypeFindings(
   type: string | undefined,
   node: string,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   if (type === undefined || type.startsWith('custom-')) return [];
   const known = (await probe.cpuTypes(node)) ?? [];
   if (known.length === 0 || known.includes(type)) return [];

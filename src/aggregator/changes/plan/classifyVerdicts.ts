@@ -1,10 +1,12 @@
-import type { Exemption, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { Exemption, PlanReply } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import type { CheckedEntry } from '../findings/checkResult.ts';
 import { planSummary } from './makePlan.ts';
+import { toPlanVerdict } from './releasedVerdict.ts';
 
 /** Separates the risks of a change from other warnings. A warning is a risk unless it is advice or is exempted here. */
 
-const exemptionsByOp: Readonly<Record<PlanVerdict['op'], Readonly<Record<string, Exemption>>>> = {
+const exemptionsByOp: Readonly<Record<CheckedEntry['op'], Readonly<Record<string, Exemption>>>> = {
   create: { not_compared: 'not_compared' },
   update: {
     not_compared: 'not_compared',
@@ -25,14 +27,14 @@ const exemptionsByOp: Readonly<Record<PlanVerdict['op'], Readonly<Record<string,
 
 /** Returns the part of a plan's reply that describes its entries. */
 export function classifyVerdicts(
-  planned: readonly PlanVerdict[],
+  planned: readonly CheckedEntry[],
 ): Pick<PlanReply, 'verdicts' | 'summary' | 'risks_classified'> {
   const verdicts = planned.map(classify);
   const summary = planSummary(verdicts.filter((verdict) => verdict.drift_only !== true));
-  return { verdicts, summary, risks_classified: true };
+  return { verdicts: verdicts.map(toPlanVerdict), summary, risks_classified: true };
 }
 
-function classify(verdict: PlanVerdict): PlanVerdict {
+function classify(verdict: CheckedEntry): CheckedEntry {
   const { op, no_change: isNoOp, changes } = verdict;
   const findings = verdict.findings.map((finding) => {
     const exemption = exemptionsByOp[op][finding.code] ?? (isNoOp ? 'existing' : undefined);

@@ -5,13 +5,12 @@ import { canTransferEveryVolume } from '../../../base/storageCapabilities.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { withoutOptions } from '../guest/deviceResets.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
 import { desiredName } from '../guest/optionChanges.ts';
 import type { PreparedChange } from '../guest/preparedChange.ts';
-import { blocked } from '../preflight/findings.ts';
 import { acceptsNewVolumes, type ClusterFacts } from '../probe/clusterFacts.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -37,7 +36,7 @@ export function planCopy(
   { kind, payload, netboxId }: ParsedDiff,
   template: Template,
   facts: ClusterFacts,
-): CloneCopy | PlanFinding {
+): CloneCopy | CheckResult {
   const isLinked = payload.full_clone === false;
   const disks = parseDisks(template.config)
     .filter(isOnStorage)
@@ -117,7 +116,7 @@ export function misplacedDiskFindings(
   template: Template,
   { relocation }: CloneCopy,
   facts: ClusterFacts,
-): PlanFinding[] {
+): CheckResult[] {
   if (relocation === undefined) return [];
   return desiredDisks(kind, payload).flatMap(({ key, source }) => {
     const storage = source !== null && 'storage' in source ? source.storage : null;

@@ -1,14 +1,14 @@
 import { isDiskKey } from '../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
+import { type ExplainedFinding, explain } from '../../../contract/findingCatalog.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { advice, blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { inspectUserData, snippetsOf } from '../guest/cloudInit.ts';
-import { advice, blocked, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -20,15 +20,19 @@ export function cloudInitFindings(
   kind: 'qemu' | 'lxc',
   payload: GuestPayload,
   warnPlaintextPassword: boolean,
-): PlanFinding[] {
+): CheckResult[] {
   const settings = payload.cloud_init;
   if (settings === undefined) return [];
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   if (kind === 'lxc') {
     const { ssh_keys: _keys, ...others } = settings;
     if (Object.keys(others).length > 0)
       findings.push(
-        warning(reasonCodes.cloudInitUnsupported, planFindingMessages.cloudInitForContainer(), 'cloud_init'),
+        warning(
+          reasonCodes.cloudInitUnsupported,
+          planFindingMessages.cloudInitForContainer.finding(),
+          'cloud_init',
+        ),
       );
     return findings;
   }
@@ -38,7 +42,9 @@ export function cloudInitFindings(
     findings.push(
       warning(
         'plaintext_password_warning',
-        planFindingMessages.plainTextUserDataPassword({ paths: userData.plaintextPasswords.join(', ') }),
+        planFindingMessages.plainTextUserDataPassword.finding({
+          paths: userData.plaintextPasswords.join(', '),
+        }),
         'cloud_init.user_data',
       ),
     );
@@ -62,13 +68,13 @@ export function cloudInitFindings(
 export function driveFindings(
   { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   config: PveParams,
-): PlanFinding[] {
+): CheckResult[] {
   if (kind === 'lxc' || (payload.cloud_init ?? payload.password_secret) === undefined) return [];
   return Object.entries(config).some(
     ([key, value]) => isDiskKey(kind, key) && parseDisk(key, String(value)).role === 'cloudInit',
   )
     ? []
-    : [warning('no_cloud_init_drive', planFindingMessages.noCloudInitDrive(), 'cloud_init')];
+    : [warning('no_cloud_init_drive', planFindingMessages.noCloudInitDrive.finding(), 'cloud_init')];
 }
 
 /** Matches one part of `cicustom`: the snippet's purpose, volume and storage. */
@@ -82,12 +88,12 @@ export async function snippetFindings(
   { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   node: string,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const settings = kind === 'qemu' ? payload.cloud_init : undefined;
   if (settings === undefined || inspectUserData(settings)?.isSnippet !== true) return [];
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const field = 'cloud_init.user_data';
-  const unknown = (message: string): PlanFinding => warning('snippet_unknown', message, field);
+  const unknown = (finding: ExplainedFinding): CheckResult => warning('snippet_unknown', finding, field);
   const seenNames = new Set<string>();
   for (const part of (snippetsOf(settings) ?? '').split(',')) {
     const [, snippetType = '', volid, storage] = snippetPattern.exec(part) ?? [];
@@ -103,9 +109,9 @@ export async function snippetFindings(
         (other) => other.node === node && other.storage === storage,
       );
       if (files.length === 0 && row?.content.includes('snippets') === false)
-        findings.push(unknown(optionFindingMessages.noSnippetContent({ storage, volume: volid })));
+        findings.push(unknown(optionFindingMessages.noSnippetContent.finding({ storage, volume: volid })));
       else if (files.length === 0)
-        findings.push(unknown(planFindingMessages.snippetsHidden({ volume: volid, node, storage })));
+        findings.push(unknown(planFindingMessages.snippetsHidden.finding({ volume: volid, node, storage })));
       else if (!files.some((file) => file.volid === volid))
         findings.push(
           blocked('snippet_missing', planFindingMessages.snippetMissing({ volume: volid, node }), field),
@@ -113,7 +119,7 @@ export async function snippetFindings(
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       findings.push(
-        unknown(planFindingMessages.snippetUnreadable({ volume: volid, node, error: error.message })),
+        unknown(planFindingMessages.snippetUnreadable.finding({ volume: volid, node, error: error.message })),
       );
     }
   }
@@ -125,7 +131,7 @@ export async function inheritedSnippetFindings(
   { kind, payload }: ParsedDiff,
   { cicustom = '' }: GuestConfigValues,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const listed = snippetsOf(payload.cloud_init ?? {})?.split(',') ?? [];
   const inherited = cicustom
     .split(',')
@@ -137,7 +143,8 @@ export async function inheritedSnippetFindings(
     payload.node,
     probe,
   );
-  return findings.map(({ message }) =>
-    advice('inherited_snippet', optionFindingMessages.inheritedSnippet({ problem: message })),
-  );
+  return findings.map(({ message, finding }) => {
+    const inherited = optionFindingMessages.inheritedSnippet.finding({ problem: message });
+    return advice('inherited_snippet', explain(finding ?? inherited, inherited.explanation));
+  });
 }

@@ -2,11 +2,10 @@ import { parseDisk } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { storageCapabilities } from '../../../base/storageCapabilities.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import type { DesiredDevice } from '../guest/devices.ts';
 import { isFirmwareDisk } from '../guest/devices.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
@@ -29,7 +28,7 @@ export async function newDiskFindings(
   { kind, payload }: Pick<ParsedDiff, 'kind' | 'payload'>,
   disk: DesiredDevice,
   { probe, facts, storage }: DiskContext,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const field = disk.key === 'rootfs' ? 'rootfs' : 'disks';
   const content = diskContent(kind);
   const { source } = disk;
@@ -89,9 +88,9 @@ export async function newDiskFindings(
 }
 
 /** Proxmox's API excludes a container's mount point from backups by default, although its web UI includes it. */
-function backupFindings({ key, options }: DesiredDevice): PlanFinding[] {
+function backupFindings({ key, options }: DesiredDevice): CheckResult[] {
   if (!key.startsWith('mp') || parsePropertyString(options).pairs.has('backup')) return [];
-  return [note('volume_not_backed_up', planFindingMessages.notBackedUp({ disk: key }), 'disks')];
+  return [note('volume_not_backed_up', planFindingMessages.notBackedUp.finding({ disk: key }), 'disks')];
 }
 
 /** Checks that a storage supports the format that a disk asks for. */
@@ -99,7 +98,7 @@ export async function formatFindings(
   { key, options }: DesiredDevice,
   storage: string,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { format } = parseDisk(key, options);
   if (format === null || format === 'raw') return [];
   const [{ storages }, configs] = await Promise.all([probe.facts(), probe.storageConfigs()]);
@@ -110,7 +109,9 @@ export async function formatFindings(
   });
   const params = { disk: key, storage, format };
   if (formats === null)
-    return [warning('storage_format_unknown', planFindingMessages.formatSupportUnknown(params), 'disks')];
+    return [
+      warning('storage_format_unknown', planFindingMessages.formatSupportUnknown.finding(params), 'disks'),
+    ];
   return formats.includes(format)
     ? []
     : [

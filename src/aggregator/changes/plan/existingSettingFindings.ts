@@ -1,10 +1,9 @@
 import { isDiskKey } from '../../../base/deviceKeys.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { isRootOnlyDevice } from '../guest/hostDevices.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { memoryConflicts } from '../preflight/settingConflicts.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -21,12 +20,12 @@ interface ConfigChange {
  *
  * @param owner the guest or template that has the settings, such as "VM 105"
  */
-export function existingSettingFindings(kind: GuestKind, owner: string, change: ConfigChange): PlanFinding[] {
+export function existingSettingFindings(kind: GuestKind, owner: string, change: ConfigChange): CheckResult[] {
   return (kind === 'qemu' ? vmFindings : containerFindings)(owner, change);
 }
 
-function containerFindings(guest: string, { before, after, written }: ConfigChange): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+function containerFindings(guest: string, { before, after, written }: ConfigChange): CheckResult[] {
+  const findings: CheckResult[] = [];
   // Protection does not prevent resizing, which is a separate call.
   if (before.protection === '1' && [...written].some((key) => isDiskKey('lxc', key)))
     findings.push(blocked('guest_protected', planFindingMessages.protectedVolumes({ guest }), 'disks'));
@@ -35,8 +34,8 @@ function containerFindings(guest: string, { before, after, written }: ConfigChan
   return findings;
 }
 
-function vmFindings(guest: string, { before, after, written }: ConfigChange): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+function vmFindings(guest: string, { before, after, written }: ConfigChange): CheckResult[] {
+  const findings: CheckResult[] = [];
   const writes = (...keys: string[]): boolean => keys.some((key) => written.has(key));
   const balloon = Number(after.balloon ?? 0);
   if (writes('memory', 'balloon') && balloon > Number(fieldValue('qemu', 'memory_mib', after)))
@@ -52,7 +51,11 @@ function vmFindings(guest: string, { before, after, written }: ConfigChange): Pl
   const total = guestSize('qemu', after).vcpus ?? 0;
   if (writes('cores', 'sockets', 'vcpus') && vcpus > total)
     findings.push(
-      warning('cores_below_vcpus', planFindingMessages.coresBelowVcpus({ guest, vcpus, total }), 'cores'),
+      warning(
+        'cores_below_vcpus',
+        planFindingMessages.coresBelowVcpus.finding({ guest, vcpus, total }),
+        'cores',
+      ),
     );
   if (writes('machine') && after.machine?.includes('viommu=intel') && !after.machine.includes('q35'))
     findings.push(blocked('machine_conflict', optionFindingMessages.viommuNeedsQ35(), 'machine'));

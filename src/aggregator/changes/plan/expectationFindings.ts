@@ -1,9 +1,9 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanChange } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { bootOrderOf } from '../guest/bootDisk.ts';
 import { editableDevices, editableSettings } from '../guest/editableSettings.ts';
-import { blocked } from '../preflight/findings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
@@ -17,7 +17,7 @@ export function expectationFindings(
   { kind, payload: { vmid, expect } }: ParsedDiff,
   config: Readonly<Record<string, string>>,
   changes: readonly PlanChange[],
-): PlanFinding[] {
+): CheckResult[] {
   if (expect === undefined || changes.length === 0) return [];
   const actual = editableSettings(kind, config);
   const { disks = {}, devices = {}, options = {}, boot_order: bootOrder, description, ...others } = expect;

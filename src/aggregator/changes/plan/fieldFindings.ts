@@ -2,10 +2,9 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind, GuestPayload } from '../../../contract/intent/guestPayload.ts';
 import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { optionRows } from '../../../contract/intent/options/optionTable.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { ipConfigOf } from '../guest/cloudInit.ts';
 import { desiredDisks, isClone } from '../guest/guestParams.ts';
-import { blocked } from '../preflight/findings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 import { resetFindings } from './resetFindings.ts';
@@ -88,11 +87,11 @@ export function fieldFindings({
   kind,
   payload,
   isEnsure,
-}: Pick<ParsedDiff, 'op' | 'kind' | 'payload' | 'isEnsure'>): PlanFinding[] {
+}: Pick<ParsedDiff, 'op' | 'kind' | 'payload' | 'isEnsure'>): CheckResult[] {
   if (op === 'delete') return [];
   const mode: ChangeMode = op === 'update' ? 'update' : isClone(payload) ? 'clone' : 'create';
   const has = (field: Field): boolean => payload[field] !== undefined;
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const reportIgnored = (field: string, message: string): void => {
     findings.push(blocked('field_not_applied', message, field));
   };

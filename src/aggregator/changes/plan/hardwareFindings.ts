@@ -2,12 +2,11 @@ import { cdMedium } from '../../../base/cdDrive.ts';
 import { isDiskKey } from '../../../base/deviceKeys.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../contract/intent/guestPayload.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { bootOrderOf } from '../guest/bootDisk.ts';
 import { desiredDisks, isoDriveKey } from '../guest/guestParams.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -20,13 +19,13 @@ export function newHardwareFindings(
   { payload }: ParsedDiff,
   params: PveParams,
   isArm: boolean,
-): PlanFinding[] {
+): CheckResult[] {
   const { node } = payload;
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const volume = payload.iso ?? payload.ostemplate ?? '';
   if ((isArm ? /\/.*(?:amd64|x86|x64)/i : /\/.*(?:arm64|aarch64)/i).test(volume))
     findings.push(
-      warning('other_architecture', planFindingMessages.otherArchitecture({ volume, node }), 'node'),
+      warning('other_architecture', planFindingMessages.otherArchitecture.finding({ volume, node }), 'node'),
     );
   if (!isArm) return findings;
   const settings = Object.entries(params)
@@ -49,8 +48,8 @@ export async function changedHardwareFindings(
   { live, next }: GuestState,
   params: PveParams,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
-  const findings: PlanFinding[] = [];
+): Promise<CheckResult[]> {
+  const findings: CheckResult[] = [];
   const order = bootOrderOf(live);
   const appended: string[] = [];
   for (const key of Object.keys(params).filter((name) => isDiskKey(kind, name))) {
@@ -72,7 +71,7 @@ export async function changedHardwareFindings(
   return [
     ...findings,
     requested === null || requested.join() === [...order, ...appended].join()
-      ? note('drive_becomes_bootable', planFindingMessages.driveBecomesBootable({ keys }), 'disks')
+      ? note('drive_becomes_bootable', planFindingMessages.driveBecomesBootable.finding({ keys }), 'disks')
       : blocked('boot_order_overwritten', planFindingMessages.bootOrderOverwritten({ keys }), 'disks'),
   ];
 }
@@ -81,7 +80,7 @@ export async function changedHardwareFindings(
 export function bootOrderFindings(
   { boot_order: order = [] }: GuestPayload,
   config: PveParams,
-): PlanFinding[] {
+): CheckResult[] {
   return order.flatMap((key, index) => {
     if (!(key in config))
       return blocked('boot_device_missing', planFindingMessages.bootDeviceMissing({ key }), 'boot_order');

@@ -1,19 +1,18 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
-import { warning } from '../preflight/findings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 /** An entry that can be compared for its caller, and what was left out. */
 export interface VisibleEntry {
   readonly diff: ParsedDiff;
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
 }
 
 /** Removes the values that the guest's page hides from this caller, because a comparison would confirm a guess at them. */
 export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): VisibleEntry {
   const payload = { ...diff.payload };
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const permission = permissionFor('update', diff.kind);
   const field = 'cloud_init.ssh_keys';
   if (payload.description !== undefined) payload.description = redactFreeText(payload.description);
@@ -25,13 +24,15 @@ export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): Visib
     payload.cloud_init = { ...payload.cloud_init, ssh_keys: undefined };
     payload.reset = payload.reset?.filter((name) => name !== field);
     payload.unmanaged = [...(payload.unmanaged ?? []), field];
-    findings.push(warning('not_compared', optionFindingMessages.keysNotCompared(), field));
+    findings.push(warning('not_compared', optionFindingMessages.keysNotCompared.finding(), field));
   }
   if ((payload.env !== undefined || payload.reset?.includes('env')) && !actor.has(permission)) {
     delete payload.env;
     payload.reset = payload.reset?.filter((name) => name !== 'env');
     payload.unmanaged = [...(payload.unmanaged ?? []), 'env'];
-    findings.push(warning('not_compared', optionFindingMessages.variablesNotCompared({ permission }), 'env'));
+    findings.push(
+      warning('not_compared', optionFindingMessages.variablesNotCompared.finding({ permission }), 'env'),
+    );
   }
   return { diff: { ...diff, payload }, findings };
 }

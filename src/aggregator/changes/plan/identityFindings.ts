@@ -1,9 +1,8 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { fieldValue, type GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { hasIdentity, identityFieldOf } from '../guest/entryIdentity.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 
 /** Reports an update after which its entry would not match the guest. Only the removal of the device is refused. */
@@ -11,7 +10,7 @@ export function identityFindings(
   { kind, payload: { identity } }: ParsedDiff,
   before: GuestConfigValues,
   after: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   // An entry that renames its guest also matches the new name.
   if (identity === undefined || identity.startsWith('name=') || hasIdentity(after, identity)) return [];
   const device = parseNics(before).find(({ key }) => hasIdentity({ [key]: before[key] }, identity));
@@ -19,7 +18,7 @@ export function identityFindings(
     return [
       warning(
         'identity_changed',
-        optionFindingMessages.identityChanged({ identity, replacement: identityFieldOf(after) }),
+        optionFindingMessages.identityChanged.finding({ identity, replacement: identityFieldOf(after) }),
         'identity',
       ),
     ];

@@ -7,7 +7,7 @@ import {
   type ParsedDiff,
   parseDiff,
 } from '../../../contract/intent/diff.ts';
-import type { PlanBlocker, PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { PlanBlocker } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
@@ -17,6 +17,7 @@ import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
 import { adviceForFailedRead } from '../clusterUnreadable.ts';
 import type { PreviewSources } from '../consequences/proposal.ts';
+import { blocked, type CheckedEntry, type CheckResult } from '../findings/checkResult.ts';
 import { deviceFindings } from '../guest/deviceRules.ts';
 import { networkFindings } from '../guest/networkValidation.ts';
 import { desiredName } from '../guest/optionChanges.ts';
@@ -24,7 +25,7 @@ import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { withoutConversion } from '../guest/toUpdate.ts';
 import { type IntentActor, permissionFor } from '../intentActor.ts';
 import { type IntentSettings, writeBlocker } from '../intentSettings.ts';
-import { blocked, mostSevere } from '../preflight/findings.ts';
+import { mostSevere } from '../preflight/findings.ts';
 import { nicFindings } from '../preflight/nicFindings.ts';
 import { privilegeFindings } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
@@ -72,7 +73,7 @@ export interface PlannedChange {
   readonly originalDiff: IntentDiff;
   readonly diff: ParsedDiff | InvalidDiff;
   readonly prepared: PreparedChange;
-  readonly verdict: PlanVerdict;
+  readonly verdict: CheckedEntry;
 }
 
 export interface Plan {
@@ -182,7 +183,7 @@ async function resolveForCaller(
   return { ...entry, unapplied: [...(entry.unapplied ?? []), ...visible.findings] };
 }
 
-function withFindings(change: PlannedChange, findings: readonly PlanFinding[]): PlannedChange {
+function withFindings(change: PlannedChange, findings: readonly CheckResult[]): PlannedChange {
   if (findings.length === 0) return change;
   const prepared = { ...change.prepared, findings: [...change.prepared.findings, ...findings] };
   return { ...change, prepared, verdict: toVerdict(change.diff, prepared) };
@@ -214,7 +215,7 @@ async function prepare(
   if ('problem' in requested) return invalidChange(requested);
   const diff = entry?.diff ?? requested;
   const { vmid, node } = diff.payload;
-  const earlyFindings: PlanFinding[] = [];
+  const earlyFindings: CheckResult[] = [];
   const permission = permissionFor(diff.op, diff.kind);
   // A key that may only create guests must be able to repeat its document.
   const isRepeatedCreation =
@@ -306,7 +307,7 @@ export function invalidChange({ problem, name }: InvalidDiff): PreparedChange {
 }
 
 /** Summarizes the checks of one change. */
-export function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChange): PlanVerdict {
+export function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChange): CheckedEntry {
   const worst = mostSevere(prepared.findings);
   return {
     index: diff.index,
@@ -327,13 +328,14 @@ export function toVerdict(diff: ParsedDiff | InvalidDiff, prepared: PreparedChan
     ),
     changes: [...prepared.changes],
     ha: [...prepared.ha],
+    ...(prepared.loss && { loss: prepared.loss }),
     no_change: prepared.isNoOp,
     ...(prepared.uncompared?.length ? { not_compared: [...prepared.uncompared] } : {}),
   };
 }
 
 /** Returns the one-line summary of a plan. */
-export function planSummary(verdicts: readonly PlanVerdict[]): string {
+export function planSummary(verdicts: readonly CheckedEntry[]): string {
   if (verdicts.every((verdict) => verdict.no_change)) return changeServiceMessages.nothingToDo();
   const count = (op: IntentOp): number =>
     verdicts.filter((verdict) => verdict.op === op && !verdict.no_change).length;

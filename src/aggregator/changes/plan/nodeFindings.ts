@@ -1,9 +1,8 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { freeMemoryAfter } from '../../../ha/localResources/checkMemory.ts';
 import { Reservations } from '../../../ha/localResources/reservations.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
@@ -13,7 +12,7 @@ import { firstPlacementProblem, formatGib, plannedPlacementQuery } from './planP
 /** Plan checks for the state, CPUs and memory of a node. */
 
 /** Checks that a node is available for a change. */
-export function nodeFindings(facts: ClusterFacts, node: string, isCreation: boolean): PlanFinding[] {
+export function nodeFindings(facts: ClusterFacts, node: string, isCreation: boolean): CheckResult[] {
   const found = facts.nodes.find(({ name }) => name === node);
   if (found === undefined) {
     const names = facts.nodes.map(({ name }) => name).join(', ');
@@ -31,12 +30,12 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
     return [blocked('node_state_unknown', planFindingMessages.nodeStateUnknown({ node }), 'node')];
   if (!isCreation)
     return found.maintenance === true
-      ? [warning('node_in_maintenance', planFindingMessages.nodeInMaintenance({ node }), 'node')]
+      ? [warning('node_in_maintenance', planFindingMessages.nodeInMaintenance.finding({ node }), 'node')]
       : [];
   if (found.maintenance === true)
     return [blocked('node_in_maintenance', planFindingMessages.targetInMaintenance({ node }), 'node')];
   return found.maintenance === null
-    ? [warning('maintenance_unknown', planFindingMessages.maintenanceUnknown({ node }), 'node')]
+    ? [warning('maintenance_unknown', planFindingMessages.maintenanceUnknown.finding({ node }), 'node')]
     : [];
 }
 
@@ -45,7 +44,7 @@ export function nodeFindings(facts: ClusterFacts, node: string, isCreation: bool
  *
  * @param config the configuration after the change
  */
-export function cpuFindings(facts: ClusterFacts, node: string, config: PveParams): PlanFinding[] {
+export function cpuFindings(facts: ClusterFacts, node: string, config: PveParams): CheckResult[] {
   const target = toPlacementNode(facts, node);
   const desired = Number(config.sockets ?? 1) * Number(config.cores ?? 1);
   const problem = firstPlacementProblem(
@@ -56,7 +55,7 @@ export function cpuFindings(facts: ClusterFacts, node: string, config: PveParams
     : [
         warning(
           'cores_exceed_node',
-          planFindingMessages.tooManyCpus({ node, vcpus: desired, cpus: target.cpuCount ?? 0 }),
+          planFindingMessages.tooManyCpus.finding({ node, vcpus: desired, cpus: target.cpuCount ?? 0 }),
           'cores',
         ),
       ];
@@ -69,7 +68,7 @@ export function cpuFindings(facts: ClusterFacts, node: string, config: PveParams
 export class MemoryBudget {
   readonly #reserved = new Reservations();
 
-  async add(probe: ClusterProbe, node: string, memoryMib: number): Promise<PlanFinding[]> {
+  async add(probe: ClusterProbe, node: string, memoryMib: number): Promise<CheckResult[]> {
     if (probe.api.onlyMyGuests) return [];
     const target = toPlacementNode(await probe.facts(), node, await probe.zfsCacheBytes(node));
     const memoryBytes = memoryMib * 1_048_576;
@@ -82,12 +81,12 @@ export class MemoryBudget {
     const freeBytes = freeMemoryAfter(query);
     this.#reserved.addMemory(node, memoryBytes);
     if (freeBytes === null)
-      return [warning('memory_unknown', planFindingMessages.memoryUnknown({ node }), 'memory_mib')];
+      return [warning('memory_unknown', planFindingMessages.memoryUnknown.finding({ node }), 'memory_mib')];
     if (problem !== undefined)
       return [
         warning(
           reasonCodes.insufficientMemory,
-          planFindingMessages.memoryInsufficient({ node, gib: formatGib(-freeBytes) }),
+          planFindingMessages.memoryInsufficient.finding({ node, gib: formatGib(-freeBytes) }),
           'memory_mib',
         ),
       ];
@@ -95,7 +94,7 @@ export class MemoryBudget {
       ? [
           warning(
             reasonCodes.lowMemory,
-            planFindingMessages.lowMemory({ node, gib: formatGib(freeBytes) }),
+            planFindingMessages.lowMemory.finding({ node, gib: formatGib(freeBytes) }),
             'memory_mib',
           ),
         ]

@@ -4,11 +4,11 @@ import {
   guestOptions,
   optionsOfKey,
 } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { advice, type CheckResult, note, warning } from '../findings/checkResult.ts';
+import { settingName } from '../findings/describeSetting.ts';
 import { findOverridingSnippet } from '../guest/cloudInitData.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { listedValue } from '../guest/optionChanges.ts';
-import { advice, note, warning } from '../preflight/findings.ts';
 import { planFindingMessages as messages } from './planFindingMessages.ts';
 
 /** Names the fields that Proxmox stores, but that a cloud-init snippet keeps from reaching the VM. */
@@ -16,19 +16,19 @@ import { planFindingMessages as messages } from './planFindingMessages.ts';
 const code = 'overridden_by_snippet';
 
 /** Advises on the fields of a new VM, whose snippets may come from its template. */
-export function newGuestOverrides(diff: ParsedDiff, config: GuestConfigValues): PlanFinding[] {
+export function newGuestOverrides(diff: ParsedDiff, config: GuestConfigValues): CheckResult[] {
   const password = diff.payload.password_secret === undefined ? [] : ['cipassword'];
   return describe([...listedKeys(diff, config), ...password], config, advice);
 }
 
 /** Warns about the changes that will have no effect, and about the settings that a new snippet overrides. */
-export function changedOverrides(before: GuestConfigValues, after: GuestConfigValues): PlanFinding[] {
+export function changedOverrides(before: GuestConfigValues, after: GuestConfigValues): CheckResult[] {
   const keys = Object.keys({ ...before, ...after }).filter((key) => isAffected(key, before, after));
   return describe(keys, after, warning);
 }
 
 /** Advises on the fields of an existing VM that already have no effect. */
-export function existingOverrides(diff: ParsedDiff, before: GuestConfigValues): PlanFinding[] {
+export function existingOverrides(diff: ParsedDiff, before: GuestConfigValues): CheckResult[] {
   if (before.cicustom === undefined) return [];
   const after = guestChanges(diff, before).config;
   const keys = listedKeys(diff, after).filter((key) => key !== 'name' && !isAffected(key, before, after));
@@ -49,14 +49,14 @@ function describe(
   keys: readonly string[],
   config: GuestConfigValues,
   toFinding: typeof warning,
-): PlanFinding[] {
+): CheckResult[] {
   return keys.flatMap((key) => {
     const snippet = findOverridingSnippet(key, config);
     if (snippet === null) return [];
     // The name still labels the VM in Proxmox.
-    if (key === 'name') return note(code, messages.hostNameOverridden(snippet), key);
+    if (key === 'name') return note(code, messages.hostNameOverridden.finding(snippet), key);
     const field = key === 'cipassword' ? 'password_secret' : (optionsOfKey('qemu', key)[0]?.field ?? key);
     const message = snippet.type === 'user' ? messages.overriddenByUserSnippet : messages.overriddenBySnippet;
-    return toFinding(code, message({ ...snippet, field }), field);
+    return { ...toFinding(code, message.finding({ ...snippet, field }), field), setting: settingName(key) };
   });
 }

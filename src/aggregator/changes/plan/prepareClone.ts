@@ -5,9 +5,10 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanChange } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { ipConfigOf } from '../guest/cloudInit.ts';
 import { driveRemoval, misplacedCloudInitDrive, withoutDrive } from '../guest/cloudInitDrive.ts';
@@ -25,7 +26,6 @@ import type { PreparedChange } from '../guest/preparedChange.ts';
 import { toUpdate } from '../guest/toUpdate.ts';
 import { updateCalls } from '../guest/updateCalls.ts';
 import { cloneSourceFindings } from '../preflight/diskAccessFindings.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -169,7 +169,7 @@ export function predictCopy(
   facts: ClusterFacts,
 ):
   | { copy: CloneCopy; config: GuestConfigValues; update: ParsedDiff; movedDrive: string | undefined }
-  | PlanFinding {
+  | CheckResult {
   const sized = withBootDisk(diff, template.config);
   if (sized === null)
     return blocked(
@@ -198,7 +198,7 @@ export function templateDifferenceFindings(
   update: ParsedDiff,
   copy: GuestConfigValues,
   planned: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   return [
     ...droppedOptionFindings(update, copy, planned),
     ...riskFindings({ kind: update.kind, before: copy, after: planned }, { isClone: true }),
@@ -207,7 +207,7 @@ export function templateDifferenceFindings(
   ];
 }
 
-function refusedClone(finding: PlanFinding): PreparedClone {
+function refusedClone(finding: CheckResult): PreparedClone {
   return { findings: [finding], changes: [], calls: [], templateDigest: '' };
 }
 
@@ -249,7 +249,7 @@ function droppedOptionFindings(
   { kind, payload }: ParsedDiff,
   copy: GuestConfigValues,
   planned: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   return [...desiredNics(payload), ...desiredDisks(kind, payload)].flatMap(({ key, options }) => {
     const dropped = removedOptions(payload, key, copy[key] ?? '', options).filter(
       (option) => !payload.reset?.includes(`${key}.${option}`),
@@ -258,7 +258,7 @@ function droppedOptionFindings(
       ? removedVlanFindings(key, copy, planned)
       : warning(
           'inherited_options_dropped',
-          optionFindingMessages.inheritedOptionsDropped({ key, options: dropped.join(', ') }),
+          optionFindingMessages.inheritedOptionsDropped.finding({ key, options: dropped.join(', ') }),
           'complete',
         );
   });
@@ -269,21 +269,27 @@ function removedVlanFindings(
   key: string,
   copy: GuestConfigValues,
   planned: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   const { tag, bridge = '' } = Object.fromEntries(parsePropertyString(copy[key] ?? '').pairs);
   const { pairs } = parsePropertyString(planned[key] ?? '');
   if (tag === undefined || pairs.has('tag') || pairs.get('bridge') !== bridge) return [];
-  return [warning('network_options_removed', riskMessages.templateVlanRemoved({ key, tag, bridge }), 'nics')];
+  return [
+    warning(
+      'network_options_removed',
+      riskMessages.templateVlanRemoved.finding({ key, tag, bridge }),
+      'nics',
+    ),
+  ];
 }
 
 async function templateFindings(
   template: Template,
   isLinked: boolean,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { kind, node, vmid, lock } = template;
   const guest = guestLabel(template);
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   if (lock !== null)
     findings.push(
       blocked('template_locked', planFindingMessages.templateLocked({ guest, lock }), 'template_vmid'),
@@ -304,7 +310,7 @@ async function inheritedFindings(
   { kind, payload }: ParsedDiff,
   { config, params }: GuestChanges,
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { node } = payload;
   const ownBridges = Object.fromEntries(
     desiredNics(payload).flatMap(({ key, value }) => (value.includes('bridge=') ? [[key, value]] : [])),
@@ -327,8 +333,8 @@ async function spaceFindings(
     probe,
     budgets,
   }: Pick<SettingsContext, 'probe' | 'budgets'> & { readonly kind: GuestKind; readonly isLinked: boolean },
-): Promise<PlanFinding[]> {
-  const findings: PlanFinding[] = [];
+): Promise<CheckResult[]> {
+  const findings: CheckResult[] = [];
   for (const disk of parseDisks(config).filter(isOnStorage)) {
     // A linked clone shares the disks of its template and still gets a cloud-init drive of its own.
     if (disk.role !== 'cloudInit' && (isLinked || !holdsGuestData(disk))) continue;

@@ -1,8 +1,8 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { nodePath } from '../../../pve/api/paths.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
 import { changesOf, guestChanges, guestSize } from '../guest/guestChanges.ts';
 import {
@@ -16,7 +16,6 @@ import {
 import { desiredName } from '../guest/optionChanges.ts';
 import { blockedChange, type PreparedCall, type PreparedChange } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
 import { type ClusterFacts, hasArmCpu } from '../probe/clusterFacts.ts';
@@ -45,7 +44,7 @@ export async function prepareCreate(
   const { kind, payload } = diff;
   const { vmid, node } = payload;
   const name = desiredName(diff);
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const existingGuest = facts.guests.get(vmid);
   if (existingGuest !== undefined)
     findings.push(
@@ -115,7 +114,11 @@ export async function prepareCreate(
       );
     if (payload.password !== undefined && warnPlaintextPassword)
       findings.push(
-        warning('plaintext_password_warning', planFindingMessages.plainTextRootPassword(), 'password'),
+        warning(
+          'plaintext_password_warning',
+          planFindingMessages.plainTextRootPassword.finding(),
+          'password',
+        ),
       );
   }
   const { params, config, findings: hardwareIssues } = predictNewGuest(diff, facts);
@@ -147,7 +150,7 @@ const defaultRootGib = 4;
 export function predictNewGuest(
   diff: ParsedDiff,
   facts: ClusterFacts,
-): { params: PveParams; config: Record<string, string>; findings: PlanFinding[] } {
+): { params: PveParams; config: Record<string, string>; findings: CheckResult[] } {
   const { kind, payload } = diff;
   const isArm = hasArmCpu(facts, payload.node);
   const params = kind === 'lxc' ? createLxcParams(diff) : createQemuParams(diff, isArm);

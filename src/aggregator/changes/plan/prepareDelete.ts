@@ -6,6 +6,8 @@ import type { ApprovalRequestRecord } from '../../store/repositories/approvalReq
 import { actionOf, guardedActions, privilegeRequirementOf } from '../approvals/actions/guardedActions.ts';
 import { identityOf } from '../approvals/guestSnapshot.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { blocked, warning } from '../findings/checkResult.ts';
+import { deletionLoss } from '../findings/lossFindings.ts';
 import {
   describeFailedSearch,
   destroyedVolumes,
@@ -13,7 +15,6 @@ import {
 } from '../guards/guestData/volumeFindings.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { removalFindings } from '../preflight/diskAccessFindings.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfDeletion } from '../preflight/haConsequences.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
 import { readVolumeUse } from '../preflight/volumeUse.ts';
@@ -64,11 +65,11 @@ export async function prepareDelete(
   const findings = [
     ...nodeFindings(facts, node, false),
     openRequest === null
-      ? warning('delete_routed_to_deletion_request', planFindingMessages.requiresApproval())
+      ? warning('delete_routed_to_deletion_request', planFindingMessages.requiresApproval.finding())
       : openRequest.action === 'destroy'
         ? warning(
             'deletion_already_requested',
-            planFindingMessages.deletionAlreadyRequested({ id: openRequest.id }),
+            planFindingMessages.deletionAlreadyRequested.finding({ id: openRequest.id }),
           )
         : blocked(
             'other_request_open',
@@ -100,7 +101,10 @@ export async function prepareDelete(
     const clones = await probe.linkedClones({ vmid, kind: diff.kind, node, config: config.values });
     findings.push(
       clones.length === 0
-        ? warning('guest_is_template', planFindingMessages.deletesTemplate({ guest: guestLabel(guest) }))
+        ? warning(
+            'guest_is_template',
+            planFindingMessages.deletesTemplate.finding({ guest: guestLabel(guest) }),
+          )
         : blocked('template_in_use', linkedClonesText(guest, clones)),
     );
   }
@@ -116,7 +120,7 @@ export async function prepareDelete(
     findings.push(
       warning(
         'guest_not_stopped',
-        planFindingMessages.stopBeforeDeletion({
+        planFindingMessages.stopBeforeDeletion.finding({
           guest: guestLabel(guest),
           status: current.status ?? changeServiceMessages.unknownState(),
         }),
@@ -125,13 +129,16 @@ export async function prepareDelete(
   const lock = config.values.lock ?? current.lock;
   if (lock !== null)
     findings.push(
-      warning('guest_locked', planFindingMessages.lockedBeforeDeletion({ guest: guestLabel(guest), lock })),
+      warning(
+        'guest_locked',
+        planFindingMessages.lockedBeforeDeletion.finding({ guest: guestLabel(guest), lock }),
+      ),
     );
   const ha = await haConsequencesOfDeletion({ kind: diff.kind, vmid, node }, facts.ha, probe);
   if (ha === null)
     findings.push(
       probe.api.onlyMyGuests
-        ? warning('ha_unknown', planFindingMessages.haEffectHidden())
+        ? warning('ha_unknown', planFindingMessages.haEffectHidden.finding())
         : blocked('ha_unknown', planFindingMessages.haEffectUnknown()),
     );
   // Prefer the name in the configuration. The resource list lags by up to 10s after a creation or rename.
@@ -147,6 +154,7 @@ export async function prepareDelete(
       },
     ],
     ha: ha ?? [],
+    loss: deletionLoss(config.values),
     calls: [],
     isNoOp: isRequested && !losesReplicas,
     keepsReplicas,

@@ -1,10 +1,11 @@
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanChange, PlanFinding } from '../../../contract/intent/plan.ts';
+import type { PlanChange } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { effectsOfSettings } from '../guards/duplicates/runRules.ts';
 import { effectFindings } from '../guards/guardEffects.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
@@ -15,7 +16,6 @@ import { resolveNetBoxFields } from '../guest/netBoxFields.ts';
 import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
 import { updateCalls } from '../guest/updateCalls.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { haConsequencesOfUpdate } from '../preflight/haConsequences.ts';
 import type { ClusterFacts, GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -39,7 +39,7 @@ import { planFindingMessages } from './planFindingMessages.ts';
 export function findGuest(
   diff: ParsedDiff,
   facts: ClusterFacts,
-): { readonly guest: GuestFacts; readonly node: string } | PlanFinding {
+): { readonly guest: GuestFacts; readonly node: string } | CheckResult {
   const { vmid, node } = diff.payload;
   const guest = facts.guests.get(vmid);
   if (guest === undefined)
@@ -134,7 +134,7 @@ export async function prepareUpdate(
   if (isTemplate && changes.length > 0) {
     budgets.templateUpdates.set(payload.vmid, resolvedDiff);
     findings.push(
-      warning('guest_is_template', planFindingMessages.updatesTemplate({ guest: guestLabel(guest) })),
+      warning('guest_is_template', planFindingMessages.updatesTemplate.finding({ guest: guestLabel(guest) })),
     );
   }
   findings.push(...cloudInitFindings(kind, payload, warnPlaintextPassword));
@@ -168,7 +168,7 @@ export async function prepareUpdate(
   findings.push(...effects, ...(await effectFindings(guarded, guest, probe)));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null && !probe.api.onlyMyGuests)
-    findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown()));
+    findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown.finding()));
   return {
     findings,
     changes: changes.map((change) => withPending(change, state)),
@@ -211,7 +211,7 @@ async function replicationFindings(
   { vmid, node }: { readonly vmid: number; readonly node: string },
   added: readonly DesiredDevice[],
   { probe, facts }: Pick<DiskContext, 'probe' | 'facts'>,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const unreplicable = added.flatMap(({ key, source, options }) => {
     if (source?.kind !== 'new' || !parseDisk(key, options).isReplicated) return [];
     const { storage } = source;

@@ -3,12 +3,11 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import type { ParsedGuestConfig } from '../../../pve/guestConfig.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
@@ -26,7 +25,7 @@ export interface Template {
 }
 
 /** Returns the VMID of an entry's template, or why its name selects none. Sites with local storage often keep one on each node. */
-export function findTemplate({ kind, payload }: ParsedDiff, { guests }: ClusterFacts): number | PlanFinding {
+export function findTemplate({ kind, payload }: ParsedDiff, { guests }: ClusterFacts): number | CheckResult {
   const { template: name = '', template_vmid: vmid, node } = payload;
   if (vmid !== undefined)
     return guests.has(vmid)
@@ -67,8 +66,8 @@ export async function readTemplate(
   diff: ParsedDiff,
   probe: ClusterProbe,
   facts: ClusterFacts,
-): Promise<Template | PlanFinding> {
-  const unusable = (code: string, message: string): PlanFinding => blocked(code, message, 'template_vmid');
+): Promise<Template | CheckResult> {
+  const unusable = (code: string, message: string): CheckResult => blocked(code, message, 'template_vmid');
   const { kind } = diff;
   const vmid = findTemplate(diff, facts);
   if (typeof vmid !== 'number') return vmid;

@@ -1,9 +1,8 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 /**
  * Finds the disks that an entry would create empty, although it probably means one that the guest had. Such a disk was
@@ -12,7 +11,7 @@ import { optionFindingMessages } from './optionFindingMessages.ts';
 export function replacedDiskFindings(
   { kind, payload, isEnsure }: ParsedDiff,
   config: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   const { complete = false, unmanaged = [] } = payload;
   const baseline = complete ? [] : (payload.baseline ?? []);
   const listed = desiredDisks(kind, payload);
@@ -29,18 +28,18 @@ export function replacedDiskFindings(
     const named =
       candidates.length > 0 ? candidates : volumesOf(config).filter(({ role }) => role === 'unused');
     const volumes = named.map((disk) => `${disk.key} (${disk.volume})`).join(', ');
-    if (candidates.length > 0)
-      return (isExpected ? blocked : warning)(
-        'disk_detached',
-        optionFindingMessages.diskDetached({ key, volumes }),
-        'disks',
-      );
+    if (candidates.length > 0) {
+      const finding = optionFindingMessages.diskDetached.finding({ key, volumes });
+      return isExpected
+        ? blocked('disk_detached', finding.explanation, 'disks')
+        : warning('disk_detached', finding, 'disks');
+    }
     return listsAllDisks && source.image === undefined
       ? warning(
           'disk_is_new',
           volumes === ''
-            ? optionFindingMessages.diskIsNew({ key })
-            : optionFindingMessages.diskIsNewBesideDetached({ key, volumes }),
+            ? optionFindingMessages.diskIsNew.finding({ key })
+            : optionFindingMessages.diskIsNewBesideDetached.finding({ key, volumes }),
           'disks',
         )
       : [];

@@ -2,18 +2,17 @@ import { isDiskKey, isNicKey, isVolumeKey } from '../../../base/deviceKeys.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { optionFormats } from '../guest/deviceOptions.ts';
 import { isRemovableOption } from '../guest/deviceResets.ts';
 import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
 import { listedValue } from '../guest/optionChanges.ts';
-import { blocked } from '../preflight/findings.ts';
 import { optionFindingMessages as messages } from './optionFindingMessages.ts';
 
 type Entry = Pick<ParsedDiff, 'kind' | 'payload'>;
 
 /** Refuses each name under `reset` that cannot be reset. */
-export function resetFindings(entry: Entry): PlanFinding[] {
+export function resetFindings(entry: Entry): CheckResult[] {
   return (entry.payload.reset ?? []).flatMap((name, index) => {
     const describe = problemOf(entry, name);
     return describe === null ? [] : blocked('reset_invalid', describe({ name }), `reset.${index}`);

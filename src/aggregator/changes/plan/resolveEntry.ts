@@ -2,9 +2,9 @@ import { isVolumeKey } from '../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { withBootDisk } from '../guest/bootDisk.ts';
 import { importedImage } from '../guest/devices.ts';
 import { duplicateDeviceFindings } from '../guest/duplicateDevices.ts';
@@ -16,7 +16,6 @@ import type { PreparedChange } from '../guest/preparedChange.ts';
 import { blockedChange } from '../guest/preparedChange.ts';
 import { resolveTagEdits } from '../guest/tags.ts';
 import { toUpdate, withoutConversion } from '../guest/toUpdate.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { GuestState } from '../probe/guestState.ts';
@@ -34,7 +33,7 @@ export interface ResolvedEntry {
   /** The settings of the entry's own guest, including pending ones. Absent unless it exists and was read. */
   readonly settings?: GuestState['next'];
   /** What an apply will neither compare nor change on that guest. */
-  readonly unapplied?: readonly PlanFinding[];
+  readonly unapplied?: readonly CheckResult[];
   /** The names of the fields and settings that are not compared. */
   readonly uncompared?: readonly string[];
   /** The result, if no further check is needed. */
@@ -116,14 +115,7 @@ async function resolveAbsent(diff: ParsedDiff, probe: ClusterProbe): Promise<Res
   if (diff.op === 'delete')
     return {
       diff,
-      settled: unchanged(diff, [
-        {
-          code: 'already_deleted',
-          verdict: 'permitted',
-          message: planFindingMessages.alreadyDeleted(),
-          field: null,
-        },
-      ]),
+      settled: unchanged(diff, [note('already_deleted', planFindingMessages.alreadyDeleted.finding())]),
     };
   if (identity !== undefined)
     return refuse(diff, blocked('guest_vanished', planFindingMessages.guestVanished({ vmid }), 'vmid'));
@@ -152,7 +144,7 @@ async function resolveDeletion(
       settled: unchanged(diff, [
         warning(
           'vmid_reused',
-          planFindingMessages.deletedAndReused({ vmid, guest: guestLabel(guest) }),
+          planFindingMessages.deletedAndReused.finding({ vmid, guest: guestLabel(guest) }),
           'vmid',
         ),
       ]),
@@ -265,10 +257,10 @@ function otherGuest(diff: ParsedDiff, guest: GuestFacts): ResolvedEntry {
   );
 }
 
-function refuse(diff: ParsedDiff, ...findings: PlanFinding[]): ResolvedEntry {
+function refuse(diff: ParsedDiff, ...findings: CheckResult[]): ResolvedEntry {
   return { diff, settled: blockedChange(findings, 'refused', desiredName(diff), diff.payload.node) };
 }
 
-function unchanged(diff: ParsedDiff, findings: readonly PlanFinding[]): PreparedChange {
+function unchanged(diff: ParsedDiff, findings: readonly CheckResult[]): PreparedChange {
   return { ...blockedChange(findings, 'unchanged', desiredName(diff), diff.payload.node), isNoOp: true };
 }

@@ -10,14 +10,14 @@ import {
   haveSameEffect,
   optionText,
 } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
+import { settingName } from '../findings/describeSetting.ts';
 import { bootDiskOf } from '../guest/bootDisk.ts';
 import { findOverridingSnippet } from '../guest/cloudInitData.ts';
 import { optionFormats } from '../guest/deviceOptions.ts';
 import { displayValue } from '../guest/guestChanges.ts';
 import { deviceDefault, isSameDeviceValue, normalizeNic } from '../guest/mergeDevice.ts';
-import { warning } from '../preflight/findings.ts';
 import { optionFindingMessages } from './optionFindingMessages.ts';
 import { riskMessages as messages } from './riskMessages.ts';
 import {
@@ -34,20 +34,25 @@ import {
  *
  * @param options.isClone whether `before` is the fresh copy of a template, which is not in use yet
  */
-export function riskFindings(guest: ConfigTransition, { isClone = false } = {}): PlanFinding[] {
+export function riskFindings(guest: ConfigTransition, { isClone = false } = {}): CheckResult[] {
   const { kind, before, after } = guest;
   const devices = Object.keys({ ...before, ...after }).filter(
     (key) => (isNicKey(key) || isDiskKey(kind, key)) && before[key] !== after[key],
   );
   const changes = [...optionChanges(guest), ...devices.flatMap((key) => deviceOptionChanges(key, guest))];
-  const findings = changes.flatMap(({ rules, field, ...change }) =>
+  const findings: CheckResult[] = changes.flatMap(({ rules, field, ...change }) =>
     rules
       .filter(({ when, includesClones }) => (includesClones || !isClone) && when?.(change, guest) !== false)
-      .map(({ code, message }) => warning(code, message(forDisplay(change), guest), field)),
+      .map(({ code, finding }) => ({
+        ...warning(code, finding(forDisplay(change), guest), field),
+        setting: settingName(change.key, after[change.key]),
+      })),
   );
   for (const key of devices) {
     if (!(key in after))
-      findings.push(warning('network_device_removed', optionFindingMessages.nicRemoved({ key }), 'nics'));
+      findings.push(
+        warning('network_device_removed', optionFindingMessages.nicRemoved.finding({ key }), 'nics'),
+      );
     else if (!isClone) findings.push(...(key in before ? bootImageFindings : newDeviceFindings)(key, guest));
   }
   return [...new Map(findings.map((finding) => [finding.message, finding])).values()];
@@ -76,7 +81,7 @@ function optionChanges(guest: ConfigTransition): RatedChange[] {
 }
 
 /** A complete entry also removes the options that a document cannot set. */
-const unknownOption: RiskRule = { code: 'may_not_boot', message: messages.unknownOption };
+const unknownOption: RiskRule = { code: 'may_not_boot', finding: messages.unknownOption.finding };
 
 function deviceOptionChanges(key: string, { kind, before, after }: ConfigTransition): RatedChange[] {
   if (!(key in before && key in after)) return [];
@@ -95,12 +100,12 @@ function deviceOptionChanges(key: string, { kind, before, after }: ConfigTransit
 }
 
 /** Ejecting an image is harmless if the VM can go on to its disk. */
-function bootImageFindings(key: string, { kind, before, after }: ConfigTransition): PlanFinding[] {
+function bootImageFindings(key: string, { kind, before, after }: ConfigTransition): CheckResult[] {
   const medium = cdMedium(after[key]);
   if (medium === cdMedium(before[key]) || !bootCandidates(before).includes(key)) return [];
   const fallsBack =
     !bootCandidates(after).includes(key) && bootCandidates(after).includes(bootDiskOf(kind, after) ?? '');
-  return fallsBack ? [] : [warning('may_not_boot', messages.bootImage({ key }), 'disks')];
+  return fallsBack ? [] : [warning('may_not_boot', messages.bootImage.finding({ key }), 'disks')];
 }
 
 /** Matches the directories that are meant for additional volumes. Some distributions install services in `/srv`. */
@@ -118,19 +123,25 @@ function mayHideFiles(path: string, config: ConfigTransition['before']): boolean
   );
 }
 
-function newDeviceFindings(key: string, { before, after }: ConfigTransition): PlanFinding[] {
+function newDeviceFindings(key: string, { before, after }: ConfigTransition): CheckResult[] {
   const value = after[key] ?? '';
   const { pairs } = parsePropertyString(value);
   if (isNicKey(key))
     return parseFlag(pairs.get('link_down')) === true
       ? []
-      : [warning('may_expose', messages.nicAdded({ key, bridge: pairs.get('bridge') ?? 'NAT' }), 'nics')];
+      : [
+          warning(
+            'may_expose',
+            messages.nicAdded.finding({ key, bridge: pairs.get('bridge') ?? 'NAT' }),
+            'nics',
+          ),
+        ];
   const path = pairs.get('mp');
   if (path !== undefined && mayHideFiles(path, before))
-    return [warning('may_not_boot', messages.mountHidesFiles({ key, path }), 'disks')];
+    return [warning('may_not_boot', messages.mountHidesFiles.finding({ key, path }), 'disks')];
   if (parseFlag(pairs.get('pre-enrolled-keys')) === true && after.bios === 'ovmf')
-    return [warning('may_not_boot', messages.secureBoot({ key }), 'disks')];
+    return [warning('may_not_boot', messages.secureBoot.finding({ key }), 'disks')];
   return parseDisk(key, value).role === 'cloudInit'
-    ? [warning('may_cut_off', messages.cloudInitAdded({ key }), 'disks')]
+    ? [warning('may_cut_off', messages.cloudInitAdded.finding({ key }), 'disks')]
     : [];
 }

@@ -2,6 +2,7 @@ import { cdMedium } from '../../../base/cdDrive.ts';
 import { busOf } from '../../../base/deviceKeys.ts';
 import { parseDisks } from '../../../base/guestDisk.ts';
 import { parseFlag, parsePropertyString } from '../../../base/propertyString.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import type { OptionRisk } from '../../../contract/intent/options/optionRisks.ts';
@@ -35,7 +36,7 @@ export interface RiskRule {
   readonly code: 'may_not_boot' | 'may_cut_off' | 'may_expose' | 'network_options_removed';
   /** By default, every change does. */
   readonly when?: (change: ValueChange, guest: ConfigTransition) => boolean;
-  readonly message: (change: ValueChange, guest: ConfigTransition) => string;
+  readonly finding: (change: ValueChange, guest: ConfigTransition) => ExplainedFinding;
   /** Whether a clone is also compared with its template. It is expected to get its own network, users and size. */
   readonly includesClones?: true;
 }
@@ -48,124 +49,141 @@ const installedSystem = { code: 'may_not_boot', includesClones: true } as const;
 
 /** The rule of each risk. */
 export const riskRules: Readonly<Record<OptionRisk | DeviceRisk, RiskRule>> = {
-  firmware: { ...installedSystem, message: () => optionFindingMessages.firmwareChanged() },
+  firmware: { ...installedSystem, finding: () => optionFindingMessages.firmwareChanged.finding() },
   machine: {
     ...installedSystem,
     when: ({ before, after }, guest) =>
       isWindows(guest.before.ostype) || before.includes('q35') !== after.includes('q35'),
-    message: () => optionFindingMessages.machineChanged(),
+    finding: () => optionFindingMessages.machineChanged.finding(),
   },
   controller: {
     ...installedSystem,
     when: ({ before, after }, guest) =>
       !(before.startsWith('virtio') && after.startsWith('virtio')) &&
       parseDisks(guest.before).some(({ role, key }) => role === 'data' && busOf(key) === 'scsi'),
-    message: ({ after }) => optionFindingMessages.controllerChanged({ controller: after }),
+    finding: ({ after }) => optionFindingMessages.controllerChanged.finding({ controller: after }),
   },
   cpuDowngrade: {
     ...installedSystem,
     when: (change) => !isCpuUpgrade(change),
-    message: ({ after }) => optionFindingMessages.cpuChanged({ type: after }),
+    finding: ({ after }) => optionFindingMessages.cpuChanged.finding({ type: after }),
   },
   cpuUpgrade: {
     code: 'may_not_boot',
     when: (change) => isCpuUpgrade(change) && /-v[34]$/.test(change.after),
-    message: messages.cpuUpgrade,
+    finding: messages.cpuUpgrade.finding,
   },
   system: {
     ...installedSystem,
     when: ({ before, after }, { kind }) => kind === 'lxc' || isWindows(before) !== isWindows(after),
-    message: () => optionFindingMessages.systemChanged(),
+    finding: () => optionFindingMessages.systemChanged.finding(),
   },
   memory: {
     code: 'may_not_boot',
     when: ({ before, after }) => Number(after) <= Number(before) / 2,
-    message: messages.memory,
+    finding: messages.memory.finding,
   },
   bootDiskDropped: {
     ...installedSystem,
     when: (_change, guest) => dropsBootDisk(guest),
-    message: (_change, { kind, before }) =>
-      optionFindingMessages.bootDiskDropped({ key: bootDiskOf(kind, before) ?? '' }),
+    finding: (_change, { kind, before }) =>
+      optionFindingMessages.bootDiskDropped.finding({ key: bootDiskOf(kind, before) ?? '' }),
   },
   bootDevice: {
     code: 'may_not_boot',
     when: (_change, guest) => !dropsBootDisk(guest) && triesOtherDevice(guest),
-    message: ({ after }, guest) =>
-      messages.bootDevice({ after: bootOrderOf(guest.after)?.join(', ') || after }),
+    finding: ({ after }, guest) =>
+      messages.bootDevice.finding({ after: bootOrderOf(guest.after)?.join(', ') || after }),
   },
-  autostart: { code: 'may_not_boot', when: turnsOff, message: () => messages.autostart() },
+  autostart: { code: 'may_not_boot', when: turnsOff, finding: () => messages.autostart.finding() },
   screen: {
     code: 'may_cut_off',
     when: ({ after }) => after === 'none' || after === 'serial0',
-    message: messages.screen,
+    finding: messages.screen.finding,
   },
-  hostGpu: { code: 'may_not_boot', when: ({ after }) => after === 'virtio-gl', message: messages.hostGpu },
-  serialPort: { ...installedSystem, when: isRemoved, message: () => optionFindingMessages.serialRemoved() },
-  agent: { code: 'may_cut_off', when: turnsOff, message: () => messages.agent() },
-  nestingOff: { ...installedSystem, when: turnsOff, message: () => optionFindingMessages.nestingOff() },
-  nestingOn: { code: 'may_expose', when: turnsOn, message: () => messages.nestingOn() },
+  hostGpu: {
+    code: 'may_not_boot',
+    when: ({ after }) => after === 'virtio-gl',
+    finding: messages.hostGpu.finding,
+  },
+  serialPort: {
+    ...installedSystem,
+    when: isRemoved,
+    finding: () => optionFindingMessages.serialRemoved.finding(),
+  },
+  agent: { code: 'may_cut_off', when: turnsOff, finding: () => messages.agent.finding() },
+  nestingOff: {
+    ...installedSystem,
+    when: turnsOff,
+    finding: () => optionFindingMessages.nestingOff.finding(),
+  },
+  nestingOn: { code: 'may_expose', when: turnsOn, finding: () => messages.nestingOn.finding() },
   protection: {
     code: 'may_expose',
     when: turnsOff,
-    message: () => messages.protectionOff(),
+    finding: () => messages.protectionOff.finding(),
     includesClones: true,
   },
-  platform: { code: 'may_not_boot', message: messages.platform },
-  hostDevice: { code: 'may_not_boot', message: messages.hostDevice },
+  platform: { code: 'may_not_boot', finding: messages.platform.finding },
+  hostDevice: { code: 'may_not_boot', finding: messages.hostDevice.finding },
   consoleShell: {
     code: 'may_expose',
     when: ({ after }) => after === 'shell',
-    message: () => messages.consoleShell(),
+    finding: () => messages.consoleShell.finding(),
   },
-  dns: { code: 'may_cut_off', message: messages.dns },
-  login: { code: 'may_cut_off', message: messages.login },
-  address: { code: 'may_cut_off', message: messages.network },
+  dns: { code: 'may_cut_off', finding: messages.dns.finding },
+  login: { code: 'may_cut_off', finding: messages.login.finding },
+  address: { code: 'may_cut_off', finding: messages.network.finding },
 
-  network: { code: 'may_cut_off', when: (change) => !isRemoved(change), message: messages.network },
+  network: { code: 'may_cut_off', when: (change) => !isRemoved(change), finding: messages.network.finding },
   networkOptionRemoved: {
     code: 'network_options_removed',
     when: isRemoved,
-    message: ({ key, name }) =>
-      optionFindingMessages.linkOptionsRemoved({ key, options: name.slice(key.length + 1) }),
+    finding: ({ key, name }) =>
+      optionFindingMessages.linkOptionsRemoved.finding({ key, options: name.slice(key.length + 1) }),
   },
-  mtu: { code: 'may_cut_off', message: messages.mtu },
-  nicIdentity: { code: 'may_cut_off', message: messages.nicIdentity },
-  firewallOff: { code: 'may_expose', when: turnsOff, message: messages.firewallOff, includesClones: true },
-  firewallOn: { code: 'may_cut_off', when: turnsOn, message: messages.firewallOn },
-  linkDown: { code: 'may_cut_off', when: turnsOn, message: messages.linkDown },
-  linkUp: { code: 'may_expose', when: turnsOff, message: messages.linkUp },
+  mtu: { code: 'may_cut_off', finding: messages.mtu.finding },
+  nicIdentity: { code: 'may_cut_off', finding: messages.nicIdentity.finding },
+  firewallOff: {
+    code: 'may_expose',
+    when: turnsOff,
+    finding: messages.firewallOff.finding,
+    includesClones: true,
+  },
+  firewallOn: { code: 'may_cut_off', when: turnsOn, finding: messages.firewallOn.finding },
+  linkDown: { code: 'may_cut_off', when: turnsOn, finding: messages.linkDown.finding },
+  linkUp: { code: 'may_expose', when: turnsOff, finding: messages.linkUp.finding },
 
   readOnly: {
     code: 'may_not_boot',
     // `bootFindings` reports a read-only boot disk, also for a new guest.
     when: (change, { kind, after }) => turnsOn(change) && change.key !== bootDiskOf(kind, after),
-    message: messages.readOnly,
+    finding: messages.readOnly.finding,
   },
-  writable: { code: 'may_expose', when: turnsOff, message: messages.writable },
-  diskIdentity: { code: 'may_not_boot', message: messages.diskIdentity },
-  mountPath: { ...installedSystem, message: messages.mountPath },
-  filePermissions: { code: 'may_expose', message: messages.filePermissions },
+  writable: { code: 'may_expose', when: turnsOff, finding: messages.writable.finding },
+  diskIdentity: { code: 'may_not_boot', finding: messages.diskIdentity.finding },
+  mountPath: { ...installedSystem, finding: messages.mountPath.finding },
+  filePermissions: { code: 'may_expose', finding: messages.filePermissions.finding },
   mountRestrictions: {
     code: 'may_not_boot',
     when: ({ before, after }) =>
       ['nodev', 'noexec', 'nosuid'].some((name) => before.includes(name) !== after.includes(name)),
-    message: messages.filePermissions,
+    finding: messages.filePermissions.finding,
   },
-  quota: { ...installedSystem, when: turnsOn, message: messages.quota },
-  shared: { code: 'may_not_boot', message: messages.shared },
+  quota: { ...installedSystem, when: turnsOn, finding: messages.quota.finding },
+  shared: { code: 'may_not_boot', finding: messages.shared.finding },
   nativeIo: {
     ...installedSystem,
     when: ({ key }, { after }) => {
       const { pairs } = parsePropertyString(after[key] ?? '');
       return pairs.get('aio') === 'native' && !['none', 'directsync'].includes(pairs.get('cache') ?? 'none');
     },
-    message: messages.nativeIo,
+    finding: messages.nativeIo.finding,
   },
   unsafeIo: {
     code: 'may_not_boot',
     when: ({ after }) => after === 'unsafe' || after === 'ignore',
-    message: messages.unsafeIo,
+    finding: messages.unsafeIo.finding,
   },
 };
 

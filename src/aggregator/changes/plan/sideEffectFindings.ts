@@ -3,14 +3,14 @@ import { formatBytes } from '../../../base/format.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { type GuestConfigValues, optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PveGuestStatus } from '../../../pve/guestDetail.ts';
 import { pendingKeys } from '../../../pve/guestPending.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
+import { settingName } from '../findings/describeSetting.ts';
 import { changesInstanceId } from '../guest/cloudInitData.ts';
 import { normalizeNic } from '../guest/mergeDevice.ts';
 import { hasHotplug } from '../guest/requiresStop.ts';
-import { warning } from '../preflight/findings.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
@@ -33,7 +33,7 @@ export interface ConfigUpdate {
 const repluggedOptions = { qemu: ['model', 'macaddr', 'queues', 'mtu'], lxc: ['hwaddr', 'name'] } as const;
 
 /** Returns warnings about the effects of an update beyond saving the settings. */
-export async function sideEffectFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
+export async function sideEffectFindings(update: ConfigUpdate): Promise<CheckResult[]> {
   const changed = [...Object.keys(update.params), ...update.cleared];
   if (changed.length === 0) return [];
   return [
@@ -44,7 +44,7 @@ export async function sideEffectFindings(update: ConfigUpdate): Promise<PlanFind
   ];
 }
 
-function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]): PlanFinding[] {
+function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]): CheckResult[] {
   const { kind, state, config } = update;
   const hasDrive = Object.entries(state.live).some(
     ([key, value]) => isDiskKey(kind, key) && parseDisk(key, value).role === 'cloudInit',
@@ -56,24 +56,26 @@ function cloudInitRerunFindings(update: ConfigUpdate, changed: readonly string[]
   );
   if (keys.length === 0) return [];
   const fields = keys.map((key) => optionsOfKey(kind, key)[0]?.field ?? key);
-  return [warning('cloud_init_reruns', planFindingMessages.cloudInitWillRerun({ keys: fields.join(', ') }))];
+  return [
+    warning('cloud_init_reruns', planFindingMessages.cloudInitWillRerun.finding({ keys: fields.join(', ') })),
+  ];
 }
 
 async function pendingFindings(
   { kind, state, readStatus }: ConfigUpdate,
   changed: readonly string[],
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const others = pendingKeys(state).filter((key) => !changed.includes(key));
   if (kind === 'lxc' || others.length === 0 || (await readStatus())?.status !== 'stopped') return [];
   return [
     warning(
       'applies_pending_changes',
-      planFindingMessages.appliesPendingChanges({ keys: others.join(', ') }),
+      planFindingMessages.appliesPendingChanges.finding({ keys: others.join(', ') }),
     ),
   ];
 }
 
-async function memoryFindings({ kind, params, readStatus }: ConfigUpdate): Promise<PlanFinding[]> {
+async function memoryFindings({ kind, params, readStatus }: ConfigUpdate): Promise<CheckResult[]> {
   if (kind === 'qemu' || params.memory === undefined) return [];
   const status = await readStatus();
   if (status?.status !== 'running' || status.mem === null || status.mem <= Number(params.memory) * 1024 ** 2)
@@ -81,13 +83,13 @@ async function memoryFindings({ kind, params, readStatus }: ConfigUpdate): Promi
   return [
     warning(
       'memory_below_usage',
-      planFindingMessages.memoryBelowUsage({ used: formatBytes(status.mem) }),
+      planFindingMessages.memoryBelowUsage.finding({ used: formatBytes(status.mem) }),
       'memory_mib',
     ),
   ];
 }
 
-async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
+async function replugFindings(update: ConfigUpdate): Promise<CheckResult[]> {
   const { kind, params, state, readStatus } = update;
   const isPending = kind === 'qemu' && !hasHotplug(state.live, 'network');
   const keys = Object.keys(params).filter(
@@ -96,13 +98,14 @@ async function replugFindings(update: ConfigUpdate): Promise<PlanFinding[]> {
   );
   if (keys.length === 0 || (await readStatus())?.status === 'stopped') return [];
   if (isPending)
-    return keys.map((key) =>
-      warning('saved_as_pending', planFindingMessages.savedAsPending({ key }), 'nics'),
-    );
+    return keys.map((key) => ({
+      ...warning('saved_as_pending', planFindingMessages.savedAsPending.finding({ key }), 'nics'),
+      setting: settingName(key),
+    }));
   return [
     warning(
       'network_device_replaced',
-      planFindingMessages.networkDeviceReplaced({ keys: keys.join(', ') }),
+      planFindingMessages.networkDeviceReplaced.finding({ keys: keys.join(', ') }),
       'nics',
     ),
   ];

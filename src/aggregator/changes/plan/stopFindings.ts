@@ -1,9 +1,9 @@
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
+import { settingName } from '../findings/describeSetting.ts';
 import { formatFields } from '../guest/optionChanges.ts';
 import { hasHotplug } from '../guest/requiresStop.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { planFindingMessages } from './planFindingMessages.ts';
 
 /**
@@ -21,7 +21,7 @@ export function stopFindings(
   status: string | null,
   config: Readonly<Record<string, string>>,
   resized: ReadonlyMap<string, number>,
-): PlanFinding[] {
+): CheckResult[] {
   if (status === 'stopped') return [];
   const canBePending = (key: string): boolean =>
     diff.payload.allow_pending === true && status !== null && !resized.has(key);
@@ -40,11 +40,14 @@ export function stopFindings(
     ];
   return keys.map((key) =>
     key === 'memory' && hasHotplug(config, 'memory')
-      ? warning('memory_hotplugged', planFindingMessages.memoryHotplugged(), 'memory_mib')
-      : warning(
-          'saved_as_pending',
-          planFindingMessages.savedAsPending({ key: formatFields(diff, [key]) }),
-          'allow_pending',
-        ),
+      ? warning('memory_hotplugged', planFindingMessages.memoryHotplugged.finding(), 'memory_mib')
+      : {
+          ...warning(
+            'saved_as_pending',
+            planFindingMessages.savedAsPending.finding({ key: formatFields(diff, [key]) }),
+            'allow_pending',
+          ),
+          setting: settingName(key, config[key]),
+        },
   );
 }

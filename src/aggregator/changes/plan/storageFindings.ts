@@ -1,13 +1,12 @@
 import { storageCapabilities } from '../../../base/storageCapabilities.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
 import { type GuestKind, maxDiskGib } from '../../../contract/intent/guestPayload.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { isThin, storageOf } from '../../../ha/localResources/checkStorages.ts';
 import { Reservations } from '../../../ha/localResources/reservations.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { lacksPrivilege } from '../preflight/privilegeFindings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -29,7 +28,7 @@ export class StorageBudget {
     content: 'images' | 'rootdir',
     sizeGib: number | null,
     field: string,
-  ): Promise<PlanFinding[]> {
+  ): Promise<CheckResult[]> {
     const facts = await probe.factsWithFreeSpace(node, (row) => row.storage === storage);
     const target = toPlacementNode(facts, node);
     const found = storageOf(target, storage);
@@ -70,14 +69,18 @@ export class StorageBudget {
     }
     if (problem.level === 'unknown')
       return [
-        warning(reasonCodes.freeSpaceUnknown, planFindingMessages.freeSpaceUnknown({ storage }), field),
+        warning(
+          reasonCodes.freeSpaceUnknown,
+          planFindingMessages.freeSpaceUnknown.finding({ storage }),
+          field,
+        ),
       ];
     const space = { storage, node, free: formatGib(found.freeBytes ?? 0) };
     if (problem.level === 'warning')
       return [
         warning(
           'storage_overcommitted',
-          planFindingMessages.overcommitted({ ...space, size: sizeGib ?? 0 }),
+          planFindingMessages.overcommitted.finding({ ...space, size: sizeGib ?? 0 }),
           field,
         ),
       ];
@@ -92,7 +95,7 @@ async function unlistedStorageFinding(
   node: string,
   storage: string,
   field: string,
-): Promise<PlanFinding> {
+): Promise<CheckResult> {
   const isHidden = await lacksPrivilege(probe, `/storage/${storage}`, ['Datastore.Audit']);
   const describe = isHidden ? planFindingMessages.storageHidden : planFindingMessages.storageUnknown;
   return blocked('storage_unknown', describe({ node, storage }), field);
@@ -113,7 +116,7 @@ export async function fileFindings(
   volid: string,
   content: keyof typeof missingFileCodes,
   field: string,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const storage = storageOfVolume(volid);
   if (!facts.storages.some((candidate) => candidate.storage === storage && candidate.node === node))
     return [await unlistedStorageFinding(probe, node, storage, field)];

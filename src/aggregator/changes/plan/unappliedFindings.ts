@@ -1,3 +1,5 @@
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 /** Names what an apply leaves as it is on an existing guest: fields that cannot be compared, and differences that remain. */
 
 import { busOf, isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
@@ -12,7 +14,6 @@ import {
   optionOfField,
   optionText,
 } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { addedSettings, configSettings, listedSettings, type NamedSetting } from '../guest/baseline.ts';
 import { bootDiskOf } from '../guest/bootDisk.ts';
@@ -23,7 +24,6 @@ import { mergeDisk } from '../guest/mergeDevice.ts';
 import { isOmitted } from '../guest/optionChanges.ts';
 import { otherSettings } from '../guest/otherSettings.ts';
 import { sourceFields } from '../guest/toUpdate.ts';
-import { note, warning } from '../preflight/findings.ts';
 import { optionFindingMessages as messages } from './optionFindingMessages.ts';
 import { existingOverrides } from './overrideFindings.ts';
 import { setupMessages } from './setupMessages.ts';
@@ -36,7 +36,7 @@ export function unappliedFindings(
   entry: ParsedDiff,
   update: ParsedDiff,
   settings: GuestConfigValues,
-): PlanFinding[] {
+): CheckResult[] {
   return [
     ...uncomparedFindings(entry, settings),
     ...diskDifferences(entry, settings),
@@ -47,7 +47,7 @@ export function unappliedFindings(
 }
 
 /** Names the settings that are neither in an entry nor in its baseline. */
-export function addedFindings(update: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+export function addedFindings(update: ParsedDiff, settings: GuestConfigValues): CheckResult[] {
   if (update.payload.baseline === undefined) return [];
   return addedSettings(update.payload, configSettings(update.kind, settings), listedSettings(update)).map(
     addedFinding,
@@ -55,9 +55,9 @@ export function addedFindings(update: ParsedDiff, settings: GuestConfigValues): 
 }
 
 /** Returns the warning about a setting that was added since the export, and that an apply keeps. */
-export function addedFinding({ name, value }: NamedSetting): PlanFinding {
+export function addedFinding({ name, value }: NamedSetting): CheckResult {
   const setting = value === null ? name : `${name} (${plainText(value, 100)})`;
-  return warning(reasonCodes.driftRemains, messages.addedSinceExport({ setting, name }), 'baseline');
+  return warning(reasonCodes.driftRemains, messages.addedSinceExport.finding({ setting, name }), 'baseline');
 }
 
 /** Names the fields that describe only the creation, and the guest's settings on which the entry is silent. */
@@ -102,36 +102,38 @@ function creationOnlyFields(
   return fields.map((field) => (isTemplatePinned && field === 'template_vmid' ? 'template' : field));
 }
 
-function uncomparedFindings(entry: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+function uncomparedFindings(entry: ParsedDiff, settings: GuestConfigValues): CheckResult[] {
   const { op, kind, payload } = entry;
   const { vmid } = payload;
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const fields = creationOnlyFields(entry, settings);
   if (kind === 'qemu' && payload.password_secret !== undefined && settings.cipassword === undefined)
-    findings.push(warning(reasonCodes.driftRemains, setupMessages.loginNotSet({ vmid }), 'password_secret'));
+    findings.push(
+      warning(reasonCodes.driftRemains, setupMessages.loginNotSet.finding({ vmid }), 'password_secret'),
+    );
   if (payload.make_template === true && settings.template !== '1')
     findings.push(
       warning(
         reasonCodes.driftRemains,
-        setupMessages.notConverted({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' }),
+        setupMessages.notConverted.finding({ vmid, program: kind === 'lxc' ? 'pct' : 'qm' }),
         'make_template',
       ),
     );
   if (fields.length > 0)
-    findings.push(note('not_compared', messages.creationOnly({ fields: fields.join(', ') })));
+    findings.push(note('not_compared', messages.creationOnly.finding({ fields: fields.join(', ') })));
   if (op === 'create' && kind === 'lxc' && payload.cloud_init !== undefined)
-    findings.push(warning('not_compared', messages.containerKeysNotCompared(), 'cloud_init'));
+    findings.push(warning('not_compared', messages.containerKeysNotCompared.finding(), 'cloud_init'));
   return findings;
 }
 
-function diskDifferences({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
-  const findings: PlanFinding[] = [];
-  const remains = (message: string, field: string): number =>
-    findings.push(warning(reasonCodes.driftRemains, message, field));
+function diskDifferences({ op, kind, payload }: ParsedDiff, settings: GuestConfigValues): CheckResult[] {
+  const findings: CheckResult[] = [];
+  const remains = (finding: ExplainedFinding, field: string): number =>
+    findings.push(warning(reasonCodes.driftRemains, finding, field));
   const checkStorage = (key: string, desired: string | null | undefined, field: string): void => {
     const { storage } = parseDisk(key, settings[key] ?? '');
     if (storage !== null && desired != null && storage !== desired)
-      remains(messages.otherStorage({ key, storage, desired }), field);
+      remains(messages.otherStorage.finding({ key, storage, desired }), field);
   };
   const listed = desiredDisks(kind, payload).filter(({ key }) => key in settings);
   for (const disk of listed) {
@@ -145,12 +147,12 @@ function diskDifferences({ op, kind, payload }: ParsedDiff, settings: GuestConfi
       size > source.sizeGib &&
       !hasSize(size, source.sizeGib)
     )
-      remains(messages.largerThanListed({ key, size: formatBytes(size * 1024 ** 3) }), 'disks');
+      remains(messages.largerThanListed.finding({ key, size: formatBytes(size * 1024 ** 3) }), 'disks');
     if (op !== 'create') continue;
     if (source.isDefault || isFirmwareDisk(key))
       checkStorage(key, source.storage, source.isDefault ? 'storage' : 'disks');
     if (isFirmwareDisk(key) && mergeDisk(key, live, changeableOptions(disk.options)) !== live)
-      remains(messages.firmwareDiskDiffers({ key }), 'disks');
+      remains(messages.firmwareDiskDiffers.finding({ key }), 'disks');
   }
   const firstDisk =
     op === 'create' && (kind === 'lxc' || isClone(payload)) ? bootDiskOf(kind, settings) : undefined;
@@ -164,7 +166,7 @@ function diskDifferences({ op, kind, payload }: ParsedDiff, settings: GuestConfi
 }
 
 /** Names what a guest has beyond its complete entry, and keeps. */
-export function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues): PlanFinding[] {
+export function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues): CheckResult[] {
   const { kind, payload } = update;
   if (payload.complete !== true) return [];
   const known = new Set([
@@ -182,10 +184,10 @@ export function unlistedFindings(update: ParsedDiff, settings: GuestConfigValues
       !haveSameEffect(option, optionText(option, settings), ''),
   );
   const others = otherSettings(kind, settings).filter((name) => !known.has(name.split('.')[0] ?? ''));
-  const report = (names: readonly string[], describe: typeof messages.unlistedDisk): PlanFinding[] =>
+  const report = (names: readonly string[], describe: typeof messages.unlistedDisk): CheckResult[] =>
     names
       .filter((name) => !known.has(name))
-      .map((name) => warning(reasonCodes.driftRemains, describe({ name }), 'complete'));
+      .map((name) => warning(reasonCodes.driftRemains, describe.finding({ name }), 'complete'));
   return [
     ...report(disks, messages.unlistedDisk),
     ...report(

@@ -5,11 +5,10 @@ import {
   parseDisks,
   volumesOf,
 } from '../../../base/guestDisk.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { RawRow } from '../../../pve/values.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /** Checks that Proxmox can reach, copy or free a guest's existing volumes. Functions reject with `HttpFailure`. */
@@ -19,7 +18,7 @@ export async function storageAccessFinding(
   probe: ClusterProbe,
   node: string,
   { key, storage }: Pick<GuestVolume, 'key' | 'storage'>,
-): Promise<PlanFinding | null> {
+): Promise<CheckResult | null> {
   const params = { key, storage, node };
   // The resource list omits a disabled storage, just as it omits a hidden one.
   const config = (await probe.storageConfigs())?.find(({ name }) => name === storage);
@@ -44,7 +43,7 @@ export async function removalFindings(
   probe: ClusterProbe,
   { node, kind, vmid }: GuestAddress,
   config: RawRow,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const owned = kind === 'lxc' ? volumesOf(config).filter(({ owner }) => owner === vmid) : [];
   const findings = owned.map(
     async (disk) => (await storageAccessFinding(probe, node, disk)) ?? unconfirmedFinding(probe, node, disk),
@@ -67,7 +66,7 @@ export async function cloneSourceFindings(
   probe: ClusterProbe,
   node: string,
   config: RawRow,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const findings = await Promise.all(
     parseDisks(config)
       .filter(holdsGuestData)

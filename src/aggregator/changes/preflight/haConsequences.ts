@@ -1,6 +1,6 @@
-import type { Message } from '../../../base/messageCatalog.ts';
-import type { HaConsequence } from '../../../contract/intent/plan.ts';
+import type { RankedMessage } from '../../../contract/findingCatalog.ts';
 import { type PveHaRule, splitList } from '../../../pve/haConfig.ts';
+import type { HaEffect } from '../findings/checkResult.ts';
 import type { HaFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { preflightMessages } from './preflightMessages.ts';
@@ -17,8 +17,9 @@ export function haMessageFields({
   text,
   code,
   params,
-}: Message): Pick<HaConsequence, 'message' | 'code' | 'params'> {
-  return { message: text, code, params };
+  finding,
+}: RankedMessage): Pick<HaEffect, 'message' | 'code' | 'params' | 'finding'> {
+  return { message: text, code, params, finding };
 }
 /**
  * Lists the effects of deleting a guest on HA. With `purge`, Proxmox removes the HA resource and its rule
@@ -32,24 +33,24 @@ export async function haConsequencesOfDeletion(
   { kind, vmid, node }: { readonly kind: 'qemu' | 'lxc'; readonly vmid: number; readonly node: string },
   ha: HaFacts,
   probe: Pick<ClusterProbe, 'deletesEmptyRules'>,
-): Promise<HaConsequence[] | null> {
+): Promise<HaEffect[] | null> {
   if (ha.resources === null || ha.rules === null) return null;
   const sid = haSid(kind, vmid);
   const entry = ha.resources.find((resource) => resource.sid === sid || resource.sid === String(vmid));
-  const consequences: HaConsequence[] = [];
+  const consequences: HaEffect[] = [];
   if (entry !== undefined)
     consequences.push({
       subject: 'resource',
       id: sid,
       effect: 'removed',
-      ...haMessageFields(preflightMessages.haResourceRemoved.message({ sid })),
+      ...haMessageFields(preflightMessages.haResourceRemoved.ranked({ sid })),
     });
   if (entry?.group !== null && entry?.group !== undefined)
     consequences.push({
       subject: 'group',
       id: entry.group,
       effect: 'unchanged',
-      ...haMessageFields(preflightMessages.removedFromGroup.message({ sid, group: entry.group })),
+      ...haMessageFields(preflightMessages.removedFromGroup.ranked({ sid, group: entry.group })),
     });
   for (const rule of ha.rules)
     if (splitList(rule.resources).includes(sid))
@@ -62,36 +63,32 @@ export async function ruleConsequence(
   { rule, type, resources }: PveHaRule,
   lostCount: number,
   deletesEmptyRules: () => Promise<boolean | null>,
-): Promise<HaConsequence> {
+): Promise<HaEffect> {
   const total = splitList(resources).length;
   const remaining = total - lostCount;
   if (remaining === 0) return emptyRuleConsequence(rule, await deletesEmptyRules());
   const message =
     type === 'resource-affinity' && remaining < 2
-      ? preflightMessages.ruleIneffective.message({ rule, remaining })
-      : preflightMessages.ruleReduced.message({ rule, remaining, total });
+      ? preflightMessages.ruleIneffective.ranked({ rule, remaining })
+      : preflightMessages.ruleReduced.ranked({ rule, remaining, total });
   return { subject: 'rule', id: rule, effect: 'changed', ...haMessageFields(message) };
 }
 
-function emptyRuleConsequence(id: string, isDeleted: boolean | null): HaConsequence {
+function emptyRuleConsequence(id: string, isDeleted: boolean | null): HaEffect {
   if (isDeleted === false)
     return {
       subject: 'rule',
       id,
       effect: 'changed',
-      ...haMessageFields(preflightMessages.emptyRuleRemains.message({ rule: id })),
+      ...haMessageFields(preflightMessages.emptyRuleRemains.ranked({ rule: id })),
     };
   const format =
     isDeleted === null ? preflightMessages.emptyRuleMayRemain : preflightMessages.emptyRuleDeleted;
-  return { subject: 'rule', id, effect: 'removed', ...haMessageFields(format.message({ rule: id })) };
+  return { subject: 'rule', id, effect: 'removed', ...haMessageFields(format.ranked({ rule: id })) };
 }
 
 /** Lists the effects of updating a guest on HA. There are none, which is stated explicitly for a managed guest. */
-export function haConsequencesOfUpdate(
-  kind: 'qemu' | 'lxc',
-  vmid: number,
-  ha: HaFacts,
-): HaConsequence[] | null {
+export function haConsequencesOfUpdate(kind: 'qemu' | 'lxc', vmid: number, ha: HaFacts): HaEffect[] | null {
   if (ha.resources === null) return null;
   const sid = haSid(kind, vmid);
   return ha.resources.some((resource) => resource.sid === sid)
@@ -100,7 +97,7 @@ export function haConsequencesOfUpdate(
           subject: 'resource',
           id: sid,
           effect: 'unchanged',
-          ...haMessageFields(preflightMessages.haResourceUnchanged.message({ sid })),
+          ...haMessageFields(preflightMessages.haResourceUnchanged.ranked({ sid })),
         },
       ]
     : [];

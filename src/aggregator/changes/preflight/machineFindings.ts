@@ -1,8 +1,9 @@
 import { machineVersionOf } from '../../../base/machineVersion.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import { checkPlacement } from '../../../ha/localResources/checkPlacement.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked, warning } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /** Checks that a node can start a VM that inherits the setting `machine` from a template or a backup. */
@@ -10,7 +11,7 @@ export async function machineFindings(
   probe: ClusterProbe,
   node: string,
   machine: string | undefined,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const machineVersion = machineVersionOf(machine);
   if (machineVersion === undefined) return [];
   const target = { name: node, newestMachineVersion: await probe.newestMachineVersion(node) };
@@ -19,6 +20,6 @@ export async function machineFindings(
     ({ level, text }) =>
       level === 'blocker'
         ? blocked('qemu_too_old', preflightMessages.vmCannotStart({ node, reason: text }), 'node')
-        : warning('qemu_unknown', text, 'node'),
+        : warning('qemu_unknown', explain(checkMessages.machineUnchecked.finding(), text), 'node'),
   );
 }

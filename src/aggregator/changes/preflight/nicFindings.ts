@@ -1,7 +1,6 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { GuestNic } from '../../../pve/guestConfig.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked, warning } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /**
@@ -12,8 +11,8 @@ export async function nicFindings(
   probe: ClusterProbe,
   node: string,
   nics: readonly GuestNic[],
-): Promise<PlanFinding[]> {
-  const findings: PlanFinding[] = [];
+): Promise<CheckResult[]> {
+  const findings: CheckResult[] = [];
   for (const { key, bridge, mtu, usesVlans } of nics) {
     if (bridge === null) continue;
     if (usesVlans && (await probe.acceptsVlans(node, bridge)) === false)
@@ -21,7 +20,9 @@ export async function nicFindings(
     if (mtu === null) continue;
     const max = await probe.bridgeMtu(node, bridge);
     if (max === null)
-      findings.push(warning('mtu_unknown', preflightMessages.mtuUnknown({ key, bridge, node, mtu }), 'nics'));
+      findings.push(
+        warning('mtu_unknown', preflightMessages.mtuUnknown.finding({ key, bridge, node, mtu }), 'nics'),
+      );
     else if (mtu > max)
       findings.push(
         blocked('mtu_too_large', preflightMessages.mtuTooLarge({ key, mtu, bridge, node, max }), 'nics'),

@@ -1,11 +1,10 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { checkPendingOutage } from '../../../ha/localResources/checkPendingOutage.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /** Blocks creating a guest on a node that is being updated or shut down. Rejects with `HttpFailure`. */
-export async function outageFindings(probe: ClusterProbe, name: string): Promise<PlanFinding[]> {
+export async function outageFindings(probe: ClusterProbe, name: string): Promise<CheckResult[]> {
   const isOnline = (await probe.facts()).nodes.some((node) => node.name === name && node.online === true);
   const outage = isOnline ? await probe.pendingOutage(name) : null;
   return checkPendingOutage({ mode: 'create', target: { name, outage } }).map(({ text: reason }) =>

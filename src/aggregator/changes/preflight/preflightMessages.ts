@@ -1,17 +1,46 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  losesData,
+  outage,
+  uncheckedDetail,
+  weakens,
+} from '../../../contract/findingCatalog.ts';
 
 /** Effects of a change on HA, and missing Proxmox privileges. */
-export const preflightMessages = defineMessages('preflight', {
-  haResourceRemoved: 'The HA resource {sid} will also be removed.',
-  haResourceUnchanged: 'The HA resource {sid} is not affected.',
-  removedFromGroup: '{sid} will be removed from HA group {group}. The group remains.',
-  ruleIneffective: 'HA rule {rule} will have no effect because only {remaining} resource will remain in it.',
-  ruleReduced: 'HA rule {rule} will keep {remaining} of its {total} resources.',
-  emptyRuleRemains:
+export const preflightMessages = defineFindings('preflight', {
+  haResourceRemoved: informs('HA', 'Resource will be removed', 'The HA resource {sid} will also be removed.'),
+  haResourceUnchanged: informs('HA', 'Not affected', 'The HA resource {sid} is not affected.'),
+  removedFromGroup: informs(
+    'HA group',
+    'Will leave {group}',
+    '{sid} will be removed from HA group {group}. The group remains.',
+  ),
+  ruleIneffective: weakens(
+    'HA rule',
+    '{rule} will have no effect',
+    'HA rule {rule} will have no effect because only {remaining} resource will remain in it.',
+  ),
+  ruleReduced: informs(
+    'HA rule',
+    '{rule} keeps {remaining} of {total} resources',
+    'HA rule {rule} will keep {remaining} of its {total} resources.',
+  ),
+  emptyRuleRemains: weakens(
+    'HA rule',
+    '{rule} stays, and applies to a reused VMID',
     'HA rule {rule} will lose its last resource. The rule will remain and apply to the next guest with this VMID. Delete the rule afterward.',
-  emptyRuleDeleted: 'HA rule {rule} will lose its last resource and be deleted.',
-  emptyRuleMayRemain:
+  ),
+  emptyRuleDeleted: informs(
+    'HA rule',
+    '{rule} will be deleted',
+    'HA rule {rule} will lose its last resource and be deleted.',
+  ),
+  emptyRuleMayRemain: informs(
+    'HA rule',
+    '{rule} will be deleted or left empty',
     'HA rule {rule} will lose its last resource and be deleted. Before pve-ha-manager 5.0.7, the rule remains and applies to the next guest with this VMID.',
+  ),
   privilegeMissing:
     "The cluster's API token lacks {privileges} on {path}, which is required for {purposes}. The Access page shows how to grant it.",
   alsoLacks: 'The token also lacks {privileges}.',
@@ -23,8 +52,11 @@ export const preflightMessages = defineMessages('preflight', {
   forNewGuest: 'a new guest',
   nodeOutOfService: '{reason} Wait until the node is back in service, or choose another node.',
   forOperation: 'this operation',
-  mtuUnknown:
+  mtuUnknown: uncheckedDetail(
+    'MTU',
+    'Not checked on {bridge}',
     '{key}: Proxmox did not report the MTU of {bridge} on {node}. An MTU of {mtu} works only if the bridge supports it.',
+  ),
   mtuTooLarge:
     '{key}: the MTU of {mtu} exceeds the MTU of {bridge} on {node} ({max}). Lower it or remove the mtu option.',
   vlansNotAllowed:
@@ -35,10 +67,16 @@ export const preflightMessages = defineMessages('preflight', {
   storageUnconfirmed: '{node} did not confirm that the storage {storage} works. Check it, and try again.',
   poolFailed:
     '{key} is on the storage {storage}, whose pool on {node} is not working. Repair the pool first.',
-  thinPoolFull:
+  thinPoolFull: outage(
+    'Space',
+    'Writes can fail, because {storage} is full',
     '{key} is on the thin pool {storage}, which is full on {node}, so writes can fail. Extend the pool first.',
-  lockedAtBoot:
+  ),
+  lockedAtBoot: outage(
+    'Restart',
+    'Will not start again while it is locked',
     '{guest} is locked ({lock}), so it could not start again. Wait for its task to end, or unlock it.',
+  ),
   storageInactive:
     '{key} is on the storage {storage}, which is not active on {node}. Check the storage first.',
   ejectFirst: 'Eject the image first.',
@@ -54,13 +92,19 @@ export const preflightMessages = defineMessages('preflight', {
   wouldNotStart: '{guest} would fail to start.',
   hostPathNotClonable: '{key} is a path on the node, which Proxmox cannot clone. Detach it first.',
 
-  vmidHasBackups:
+  vmidHasBackups: losesData(
+    'Old backups',
+    'Backups of an earlier VMID {vmid} may be pruned',
     'Storage {storage} has backups of an earlier guest with VMID {vmid}. They may be pruned when the new guest is backed up.',
+  ),
   tagNotAllowed:
     'The datacenter options do not allow the API token to add or remove {tags}. Choose other tags, or allow them in Proxmox.',
   tpmNotClonable: 'Proxmox cannot clone the TPM state of a running VM. Shut down the VM first.',
   ownGuest:
     'The aggregator runs in {guest}, and could not continue after stopping it. Move or stop that guest in Proxmox, or use an aggregator that runs elsewhere.',
-  ownNode:
+  ownNode: outage(
+    'Monitoring',
+    'The aggregator will stop with {guest}',
     'The aggregator runs in {guest} on this node. Monitoring and runs will stop while that guest is down.',
+  ),
 });

@@ -1,15 +1,15 @@
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import { optionsOfKey } from '../../../contract/intent/options/guestOptions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { PvePermissions } from '../../../pve/permissions.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { sourceOf } from '../guest/devices.ts';
 import { isSettingKey } from '../guest/guestParams.ts';
 import { mappingPath } from '../guest/hostDevices.ts';
 import type { PreparedCall } from '../guest/preparedChange.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /** Checks that a cluster's API token has the Proxmox privileges that a change needs. */
@@ -31,7 +31,7 @@ export async function privilegeFindings(
   kind: Kind,
   calls: readonly PreparedCall[],
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   // A guest that is created in a pool has the pool's privileges from the start.
   const poolPaths = calls.flatMap(({ params }) => (params.pool === undefined ? [] : `/pool/${params.pool}`));
   const requirements = calls.flatMap((call) => requirementsOf(kind, call, poolPaths));
@@ -51,8 +51,8 @@ export async function privilegeFindings(
 export async function mappingFindings(
   calls: readonly Pick<PreparedCall, 'params'>[],
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
-  const findings: PlanFinding[] = [];
+): Promise<CheckResult[]> {
+  const findings: CheckResult[] = [];
   for (const [key, value] of calls.flatMap(({ params }) => Object.entries(params))) {
     const path = mappingPath(key, String(value));
     if (path !== undefined && !(await probe.holdsPrivilege(path, 'Mapping.Use')))
@@ -72,7 +72,7 @@ export async function mappingFindings(
 async function missingPoolFinding(
   requirements: readonly PrivilegeRequirement[],
   probe: ClusterProbe,
-): Promise<PlanFinding | null> {
+): Promise<CheckResult | null> {
   const allocations = requirements.filter(({ privileges }) => privileges.includes('VM.Allocate'));
   if ((await missingPrivilegeFindings(allocations, probe)).length === 0) return null;
   const pools = [...((await probe.privileges()) ?? [])].flatMap(([path, granted]) =>
@@ -90,7 +90,7 @@ async function missingPoolFinding(
 export async function missingPrivilegeFindings(
   requirements: readonly PrivilegeRequirement[],
   probe: ClusterProbe,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const privilegesByPath = requirements.length === 0 || probe.api.forRoot ? null : await probe.privileges();
   if (privilegesByPath === null) return [];
   // An unlisted path is left to Proxmox, except that a token for some guests has nothing beyond them.
@@ -130,11 +130,11 @@ export async function isLeftToRoot(
   probe: ClusterProbe,
   path: string,
   privilege: string,
-  caveat: string,
+  caveat: ExplainedFinding,
 ): Promise<boolean> {
   const { forRoot } = probe.api;
   if (forRoot === undefined || !(await lacksPrivilege(probe, path, [privilege]))) return false;
-  forRoot.unchecked.add(caveat);
+  forRoot.unchecked.push(caveat);
   return true;
 }
 

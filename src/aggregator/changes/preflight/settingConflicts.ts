@@ -1,9 +1,8 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
 import { parseFlag, parsePropertyString } from '../../../base/propertyString.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { hasHotplug } from '../guest/requiresStop.ts';
-import { blocked } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /** Finds combinations of settings that Proxmox saves, but refuses when the guest starts. */
@@ -11,7 +10,7 @@ import { preflightMessages } from './preflightMessages.ts';
 type Settings = Readonly<Record<string, string>>;
 
 /** Returns the conflicts that prevent a start on any node. */
-export function settingConflicts(kind: 'qemu' | 'lxc', config: Settings): PlanFinding[] {
+export function settingConflicts(kind: 'qemu' | 'lxc', config: Settings): CheckResult[] {
   if (kind === 'lxc')
     return parseDisks(config)
       .filter(({ options }) => parseFlag(config.unprivileged) && parseFlag(options.get('quota')))
@@ -27,8 +26,8 @@ export function settingConflicts(kind: 'qemu' | 'lxc', config: Settings): PlanFi
 }
 
 /** Checks a VM's memory against its hotplug and NUMA settings. */
-export function memoryConflicts(config: Settings): PlanFinding[] {
-  const conflict = (message: string): PlanFinding[] => [blocked('memory_layout', message, 'memory_mib')];
+export function memoryConflicts(config: Settings): CheckResult[] {
+  const conflict = (message: string): CheckResult[] => [blocked('memory_layout', message, 'memory_mib')];
   const size = guestSize('qemu', config).memoryBytes / 1024 ** 2;
   const isHotpluggable = hasHotplug(config, 'memory');
   if (parseFlag(config.numa) !== true)

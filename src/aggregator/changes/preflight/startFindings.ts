@@ -1,6 +1,6 @@
 import { type GuestVolume, isOnStorage } from '../../../base/guestDisk.ts';
 import { joinSentences } from '../../../base/text.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import type { GuestObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import { checkCpu } from '../../../ha/localResources/checkCpu.ts';
 import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
@@ -8,11 +8,12 @@ import { localResourceMessages } from '../../../ha/localResources/localResourceM
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { readObject } from '../../../pve/values.ts';
+import { asWarning, blocked, type CheckResult, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { readObstacles } from '../probe/readObstacles.ts';
 import { toPlacementNode } from '../probe/toPlacementNode.ts';
 import { storageAccessFinding } from './diskAccessFindings.ts';
-import { blocked, warning } from './findings.ts';
 import { machineFindings } from './machineFindings.ts';
 import { nicFindings } from './nicFindings.ts';
 import { preflightMessages } from './preflightMessages.ts';
@@ -38,7 +39,7 @@ const obstacleCodes: Readonly<Record<GuestObstacle['cause'], string>> = {
 export async function startFindings(
   probe: ClusterProbe,
   guest: GuestAddress & { readonly status?: string | null },
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { node, kind, vmid, status = 'stopped' } = guest;
   const config = await probe.rawGuestConfig(node, kind, vmid, false);
   const { values, disks, nics } = parseGuestConfig(readObject(config) ?? {});
@@ -63,9 +64,12 @@ export async function startFindings(
     ...(await cephFindings(probe, attached)),
     ...nodeProblems.flat().map((found) => ({ ...found, field: 'node' })),
   ];
-  const toFindings = (obstacles: readonly GuestObstacle[]): Promise<PlanFinding[]> =>
+  const toFindings = (obstacles: readonly GuestObstacle[]): Promise<CheckResult[]> =>
     Promise.all(obstacles.map((obstacle) => obstacleFinding(probe, obstacle, isRunning)));
-  const toWarning = ({ code, message }: PlanFinding): PlanFinding => warning(code, message);
+  const toWarning = (result: CheckResult): CheckResult => ({
+    ...asWarning(result, checkMessages.mayNotStart.finding()),
+    field: null,
+  });
   return [
     ...(await toFindings(certain)),
     ...settingConflicts(kind, values),
@@ -74,11 +78,18 @@ export async function startFindings(
   ];
 }
 
+/** Turns an obstacle into the warning for a guest that is about to start, or to stop and start again. */
+export function toStartWarning(result: CheckResult, isRunning: boolean) {
+  const restart =
+    result.code === obstacleCodes.disk ? checkMessages.lastCopyOpen : checkMessages.mayNotRestart;
+  return asWarning(result, (isRunning ? restart : checkMessages.mayNotStart).finding());
+}
+
 async function obstacleFinding(
   probe: ClusterProbe,
   obstacle: GuestObstacle,
   isRunning: boolean,
-): Promise<PlanFinding> {
+): Promise<CheckResult> {
   const { cause, name, node } = obstacle;
   const code = obstacleCodes[cause];
   const message = joinSentences(
@@ -88,7 +99,7 @@ async function obstacleFinding(
   );
   // A bridge can be defined outside Proxmox, so its absence is certain only if another node lists it.
   if (cause === 'bridge' && !(await isBridgeListedAnywhere(probe, name)))
-    return warning(code, message, 'node');
+    return warning(code, explain(checkMessages.mayNotStart.finding(), message), 'node');
   return node === null || cause === 'disk' ? blocked(code, message) : blocked(code, message, 'node');
 }
 
@@ -102,20 +113,22 @@ async function fullPoolFinding(
   probe: ClusterProbe,
   node: string,
   { key, storage }: GuestVolume,
-): Promise<PlanFinding | null> {
+): Promise<CheckResult | null> {
   return (await probe.isThinPoolFull(node, storage))
-    ? warning('storage_unavailable', preflightMessages.thinPoolFull({ key, storage, node }))
+    ? warning('storage_unavailable', preflightMessages.thinPoolFull.finding({ key, storage, node }))
     : null;
 }
 
-async function cephFindings(probe: ClusterProbe, disks: readonly GuestVolume[]): Promise<PlanFinding[]> {
-  const findings: PlanFinding[] = [];
+async function cephFindings(probe: ClusterProbe, disks: readonly GuestVolume[]): Promise<CheckResult[]> {
+  const findings: CheckResult[] = [];
   for (const storage of new Set(disks.map((disk) => disk.storage))) {
     const outage = await probe.cephOutage(storage);
     if (outage === 'blocked')
       findings.push(blocked('storage_unavailable', localResourceMessages.cephBlocked({ storage })));
     if (outage === 'unresponsive')
-      findings.push(warning('storage_unavailable', localResourceMessages.cephUnresponsive({ storage })));
+      findings.push(
+        warning('storage_unavailable', localResourceMessages.cephUnresponsive.finding({ storage })),
+      );
   }
   return findings;
 }
@@ -125,7 +138,7 @@ export async function vcpuFindings(
   probe: ClusterProbe,
   node: string,
   vcpus: number | null,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   if (vcpus === null) return [];
   const target = toPlacementNode(await probe.facts(), node);
   return checkCpu({

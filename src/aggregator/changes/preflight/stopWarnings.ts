@@ -1,9 +1,11 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { plainText } from '../../../base/text.ts';
+import { worstFirst } from '../../../contract/finding.ts';
+import { type ExplainedFinding, toGuestSubject } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { obstaclesByGuest } from '../../../contract/model/guests/startObstacle.ts';
 import { type Effect, endsGuestProcess } from '../../../contract/operate/effects.ts';
-import { type StopWarning, toStopWarning } from '../../../ha/localResources/stopWarning.ts';
+import { toStopWarning } from '../../../ha/localResources/stopWarning.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -26,14 +28,14 @@ const harmlessLocks = ['backup', 'suspended', 'suspending', 'migrate'];
 export async function stopWarnings(
   probe: ClusterProbe,
   guests: readonly (GuestAddress & { readonly name: string | null })[],
-): Promise<StopWarning[]> {
-  const warnings: StopWarning[] = [];
+): Promise<ExplainedFinding[]> {
+  const warnings: ExplainedFinding[] = [];
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
     const live = await orNull(readObstacles(probe, guest, { isRunning: true }));
     const certain = live?.certain ?? obstaclesByGuest(await probe.reportedObstacles()).get(guest.vmid) ?? [];
     warnings.push(...toStopWarning(guest, certain));
   });
-  return warnings.sort((a, b) => Number(b.losesData) - Number(a.losesData) || a.vmid - b.vmid);
+  return worstFirst(warnings.sort((a, b) => (a.subject?.vmid ?? 0) - (b.subject?.vmid ?? 0)));
 }
 
 /** Returns the guests that may be running on a node. Rejects with `HttpFailure`. */
@@ -44,16 +46,18 @@ export async function readRunningGuests(probe: ClusterProbe, node: string) {
 }
 
 /** Returns the {@link stopWarnings} of an online node's guests. Rejects with `HttpFailure`. */
-export async function nodeStopWarnings(probe: ClusterProbe, node: string): Promise<StopWarning[]> {
+export async function nodeStopWarnings(probe: ClusterProbe, node: string): Promise<ExplainedFinding[]> {
   const isOnline = (await probe.facts()).nodes.some(({ name, online }) => name === node && online === true);
   const running = isOnline ? await readRunningGuests(probe, node) : [];
   const locked = running.flatMap((guest) =>
     guest.lock === null || harmlessLocks.includes(guest.lock)
       ? []
       : {
-          vmid: guest.vmid,
-          text: preflightMessages.lockedAtBoot({ guest: guestLabel(guest), lock: plainText(guest.lock, 40) }),
-          losesData: false,
+          ...preflightMessages.lockedAtBoot.finding({
+            guest: guestLabel(guest),
+            lock: plainText(guest.lock, 40),
+          }),
+          subject: toGuestSubject(guest),
         },
   );
   return [...(await stopWarnings(probe, running)), ...locked];
@@ -64,7 +68,7 @@ export async function effectStopWarnings(
   probe: ClusterProbe,
   effects: readonly Effect[],
   { kind, vmid, node, name = null }: StoppedSubject,
-): Promise<StopWarning[]> {
+): Promise<ExplainedFinding[]> {
   if (node === null) return [];
   if (effects.some((effect) => effect.kind === 'takeNodeAway')) return nodeStopWarnings(probe, node);
   if (kind === null || vmid === null || !endsGuestProcess(effects)) return [];

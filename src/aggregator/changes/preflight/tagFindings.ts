@@ -1,7 +1,6 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { parseTags } from '../guest/tags.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import { blocked } from './findings.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /**
@@ -15,7 +14,7 @@ export async function tagFindings(
   before: string | undefined,
   after: string | number | undefined,
   probe: Pick<ClusterProbe, 'tagRules'>,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   if (after === undefined) return [];
   const current = parseTags(before ?? '');
   const desired = parseTags(String(after));

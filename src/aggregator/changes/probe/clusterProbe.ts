@@ -1,5 +1,6 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { compareNatural } from '../../../base/text.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import type { StartObstacle } from '../../../contract/model/guests/startObstacle.ts';
 import type { NodeCpu } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
@@ -77,7 +78,7 @@ export class ClusterProbe {
   }
 
   /** Returns a probe with the same reads, which collects the warnings of one change in `unchecked`. */
-  collecting(unchecked: Set<string>): ClusterProbe {
+  collecting(unchecked: ExplainedFinding[]): ClusterProbe {
     return new ClusterProbe({ ...this.api, unchecked }, this.origin);
   }
 

@@ -1,11 +1,11 @@
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
-import { warning } from '../preflight/findings.ts';
+import { warning } from '../findings/checkResult.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type GuestDraft, type PlacedDraft, type PlanContext } from './planContext.ts';
 
 /** Records that a setting is not put back. */
 export function omit(draft: GuestDraft, label: string, reason: string, field: string | null = null): false {
-  addFindings(draft, warning('setting_omitted', messages.omitted({ label, reason }), field));
+  addFindings(draft, warning('setting_omitted', messages.omitted.finding({ label, reason }), field));
   return false;
 }
 

@@ -1,4 +1,4 @@
-import { blocked, warning } from '../preflight/findings.ts';
+import { warning } from '../findings/checkResult.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type InspectedDraft, type PlanContext } from './planContext.ts';
 
@@ -23,6 +23,7 @@ export async function checkBackupSurvival(
   const fates = places.map((copy) => (hardware.isServerLost(copy) ? 'lost' : hardware.fateOfCopy(copy)));
   if (fates.every((fate) => fate === 'survives')) return;
   const isLost = fates.every((fate) => fate === 'lost');
-  const message = (isLost ? messages.backupOnSource : messages.backupMayBeOnSource)({ storage });
-  addFindings(draft, (isLost && !isDrill ? blocked : warning)('backup_on_source', message, 'backup'));
+  const finding = (isLost ? messages.backupOnSource : messages.backupMayBeOnSource).finding({ storage });
+  const result = warning('backup_on_source', finding, 'backup');
+  addFindings(draft, isLost && !isDrill ? { ...result, verdict: 'blocked' } : result);
 }

@@ -1,11 +1,14 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { confirmGuestMessages } from '../../../domain/alarms/rules/confirmGuestMessages.ts';
 import { bootOffCommand } from '../../../domain/backups/guestCommands.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { deletionAfter, periodAt, restoreOf } from '../../collect/vmids/vmidTimeline.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import { note, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import {
   type CopyAddress,
   type CopyState,
@@ -15,12 +18,11 @@ import {
 import { copyRules } from '../guards/duplicates/recoveryRules.ts';
 import { notChecked, toSeeAllGuests } from '../guards/notChecked.ts';
 import { firstRefusal } from '../guards/rules.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
 import { listsAllGuests } from '../preflight/volumeUse.ts';
 import { readTaskHistory } from '../probe/taskHistory.ts';
 import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf } from './lostGuests.ts';
-import { addFindings, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
+import { addFindings, doubtResult, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
 import { checkSurvivingDisks } from './survivingDisks.ts';
 
 /** Decides what a guest's original and its existing copies mean for its recovery. */
@@ -73,14 +75,9 @@ export async function checkCopies(
   if (!hasVanishedHere) applyReplacement(context, draft, original, state);
   if (state.hasNamesake && !draft.existing?.isRunning) {
     draft.start &&= guest.choices.start === true;
-    addFindings(draft, {
-      ...warning(
-        'may_be_replaced',
-        (state.isUnproven ? messages.mayBeBack : messages.namesake)({ vmid }),
-        'start',
-      ),
-      doubt: state.isUnproven ? doubtLabels.mayBeBack() : doubtLabels.namesake(),
-    });
+    const text = (state.isUnproven ? messages.mayBeBack : messages.namesake)({ vmid });
+    const doubt = state.isUnproven ? doubtLabels.mayBeBack() : doubtLabels.namesake();
+    addFindings(draft, doubtResult('may_be_replaced', doubt, text));
   }
   const wasViable = isViable(draft);
   if (state.state === 'unknown' || state.state === 'gone') await checkSurvivingDisks(context, draft);
@@ -89,6 +86,7 @@ export async function checkCopies(
     addFindings(
       draft,
       notChecked(context.probe.api, {
+        finding: checkMessages.copiesUnchecked.finding(),
         code: 'copy_unknown',
         text: messages.copiesHidden(),
         needs: toSeeAllGuests,
@@ -99,16 +97,16 @@ export async function checkCopies(
   const conflict = describeConflict(state, original);
   if (conflict !== null) {
     draft.status = 'standby';
-    addFindings(draft, note('original_active', conflict));
+    addFindings(draft, note('original_active', explain(checkMessages.originalActive.finding(), conflict)));
     return;
   }
   if (state.found !== undefined && draft.existing === undefined)
-    addFindings(draft, warning('original_may_be_newer', messages.originalMayBeNewer()));
+    addFindings(draft, warning('original_may_be_newer', messages.originalMayBeNewer.finding()));
   const isOnLostNode =
     state.state === 'unknown' && guest.listed !== undefined && choices.source === choices.target;
   if (isOnLostNode && guest.profile?.startsOnBoot !== false) draft.mayStartWithNode = true;
   if (state.found?.config.values.onboot === '1')
-    addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot()));
+    addFindings(draft, warning('original_starts_at_boot', messages.originalStartsAtBoot.finding()));
 }
 
 /** A clone that has taken the VMID of an earlier recovery's copy is not that copy. */
@@ -150,11 +148,12 @@ function applyReplacement(
           canConfirm ? confirmGuestMessages.advice(address) : null,
         )
       : (isUnproven ? messages.mayBeSameGuestElsewhere : messages.macReusedElsewhere)();
-  const report = draft.start && replacement === 'running' ? blocked : warning;
-  addFindings(draft, {
-    ...report('may_be_replaced', text, 'start'),
-    doubt: isUnproven ? doubtLabels.mayBeBack() : doubtLabels.macReused(),
-  });
+  const result = doubtResult(
+    'may_be_replaced',
+    isUnproven ? doubtLabels.mayBeBack() : doubtLabels.macReused(),
+    text,
+  );
+  addFindings(draft, draft.start && replacement === 'running' ? { ...result, verdict: 'blocked' } : result);
 }
 
 /** Gives the guests of each lost node one command that keeps their originals off. */
@@ -165,7 +164,7 @@ export function warnOfOriginals(drafts: readonly GuestDraft[]): void {
       group.map(({ guest }) => guest),
       node,
     );
-    const finding = warning('original_starts_at_boot', messages.turnOffOriginal({ command }));
+    const finding = warning('original_starts_at_boot', messages.turnOffOriginal.finding({ command }));
     for (const draft of group) addFindings(draft, { ...finding, commands: [command] });
   }
 }
@@ -211,7 +210,7 @@ async function applyCopy(
   if (isOnTarget && found !== undefined && shouldUse && canRestore && !usesOtherCopy) {
     draft.existing = { ...found, isRunning: state === 'running' };
     if (hasChosenBackup)
-      addFindings(draft, warning('backup_ignored', messages.backupIgnored(), 'use_existing'));
+      addFindings(draft, warning('backup_ignored', messages.backupIgnored.finding(), 'use_existing'));
     return false;
   }
   const facts = { isOwn, isOnTarget, shouldUse, canRestore, usesOtherCopy, hasChosenBackup };
@@ -278,5 +277,9 @@ async function isDeletionLogged(
 
 function skip(draft: GuestDraft, reason: string): void {
   draft.status = 'skipped';
-  draft.findings.splice(0, Number.POSITIVE_INFINITY, warning('recovered_earlier', reason, 'start'));
+  draft.findings.splice(
+    0,
+    Number.POSITIVE_INFINITY,
+    warning('recovered_earlier', explain(messages.recoveredEarlier.finding(), reason), 'start'),
+  );
 }

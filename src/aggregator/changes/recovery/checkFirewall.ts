@@ -1,9 +1,11 @@
 import { parseFlag } from '../../../base/propertyString.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { type ExplainedFinding, explain } from '../../../contract/findingCatalog.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
-import { warning } from '../preflight/findings.ts';
+import { warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import type { GuestDraft, PlanContext } from './planContext.ts';
@@ -20,7 +22,7 @@ export function usesFirewall({ config }: InspectedBackup): boolean {
 export async function checkFirewall(
   { probe, choices }: PlanContext,
   drafts: readonly GuestDraft[],
-): Promise<string[]> {
+): Promise<ExplainedFinding[]> {
   const { source, target } = choices;
   const affected = drafts.filter(
     ({ guest, backup, status }) =>
@@ -33,7 +35,7 @@ export async function checkFirewall(
   );
   if (affected.length === 0) return [];
   const options = await orNull(pveApi.firewallOptions.read(probe.api));
-  if (options?.isEnabled) return [messages.firewallObjects({ target })];
+  if (options?.isEnabled) return [messages.firewallObjects.finding({ target })];
   const state = (options === null ? messages.firewallUnreadable : messages.firewallOff)({ target });
   const known = affected.filter(({ guest }) => guest.setup?.hasClusterFirewall);
   for (const draft of known)
@@ -41,12 +43,20 @@ export async function checkFirewall(
       draft,
       warning(
         'firewall_off',
-        joinSentences(state, messages.hadFirewall(), messages.firewallAdvice()),
+        explain(
+          messages.hadFirewall.finding(),
+          joinSentences(state, messages.hadFirewall(), messages.firewallAdvice()),
+        ),
         'start',
       ),
     );
   // New network devices have the option by default, so it does not show that a guest had rules.
   return known.length === affected.length
     ? []
-    : [joinSentences(state, messages.mayHaveHadFirewall(), messages.firewallAdvice())];
+    : [
+        explain(
+          checkMessages.firewallUnchecked.finding(),
+          joinSentences(state, messages.mayHaveHadFirewall(), messages.firewallAdvice()),
+        ),
+      ];
 }

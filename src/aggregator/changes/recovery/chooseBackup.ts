@@ -1,7 +1,6 @@
 import { formatNameList } from '../../../base/format.ts';
 import { formatUtc } from '../../../base/formatTime.ts';
 import { parseDisk } from '../../../base/guestDisk.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
@@ -10,9 +9,9 @@ import { readNumber } from '../../../pve/values.ts';
 import { backupNameOf } from '../../collect/backups/testedBackups.ts';
 import { relateGuests } from '../../collect/vmids/relateGuests.ts';
 import { toNodeSeconds } from '../../collect/vmids/vmidTimeline.ts';
+import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { backupRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { readTaskHistory } from '../probe/taskHistory.ts';
 import { toListedBackups } from '../restore/backupList.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
@@ -78,7 +77,7 @@ function describeAbsence({ choices, searchedStorages }: PlanContext, { copies }:
 interface SearchResult {
   readonly backup?: InspectedBackup;
   readonly rows: readonly ListedBackup[];
-  readonly problems: readonly PlanFinding[];
+  readonly problems: readonly CheckResult[];
   /** Whether the newest backup with the guest's last VMID is that of another guest. */
   readonly isVmidContested: boolean;
 }
@@ -101,7 +100,7 @@ async function search(
     const attempts = rows.filter((row, index) =>
       chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
     );
-    const problems: PlanFinding[] = [];
+    const problems: CheckResult[] = [];
     for (const row of attempts) {
       const result = await inspect(context, guest, listing, row);
       if (!('code' in result)) return { backup: result, problems };
@@ -170,7 +169,7 @@ async function inspect(
   guest: LostGuest,
   listing: TargetListing,
   row: ListedBackup,
-): Promise<InspectedBackup | PlanFinding> {
+): Promise<InspectedBackup | CheckResult> {
   const { volume } = row;
   const isChosen = guest.choices.backup !== undefined;
   if (!isChosen && hasFailedTest(context, row))
@@ -189,20 +188,26 @@ function gapFindings(
   context: PlanContext,
   { guest, alternatives }: GuestDraft,
   { listEntry, config }: InspectedBackup,
-): PlanFinding[] {
-  const findings: PlanFinding[] = [];
+): CheckResult[] {
+  const findings: CheckResult[] = [];
   const { volume } = listEntry;
   if (hasFailedTest(context, listEntry))
-    findings.push(warning('backup_corrupt', restoreMessages.testFailed({ volume }), 'backup'));
+    findings.push(warning('backup_corrupt', restoreMessages.testFailed.finding({ volume }), 'backup'));
   if (listEntry.verdict === 'doubtful')
-    findings.push(warning('backup_doubtful', restoreMessages.backupDoubtful({ volume }), 'backup'));
+    findings.push(warning('backup_doubtful', restoreMessages.backupDoubtful.finding({ volume }), 'backup'));
   const [newest = listEntry] = alternatives;
   if (byNewest(newest, listEntry) < 0)
-    findings.push(warning('backup_not_newest', messages.notNewest({ volume: newest.volume }), 'backup'));
+    findings.push(
+      warning('backup_not_newest', messages.notNewest.finding({ volume: newest.volume }), 'backup'),
+    );
   const knownMs = Math.max(...guest.copies.map(({ usableMs }) => usableMs ?? 0));
   if (knownMs > (newest.taken_at ?? 0) * 1000 && !isKnownAt(guest, newest, knownMs))
     findings.push(
-      warning('newer_backup_elsewhere', messages.newerElsewhere({ time: formatUtc(knownMs) }), 'backup'),
+      warning(
+        'newer_backup_elsewhere',
+        messages.newerElsewhere.finding({ time: formatUtc(knownMs) }),
+        'backup',
+      ),
     );
   const usedUntilMs =
     guest.setup?.wasRunning === false
@@ -212,7 +217,7 @@ function gapFindings(
     usedUntilMs === null || listEntry.taken_at === null ? 0 : usedUntilMs - listEntry.taken_at * 1000;
   if (ageMs > maxUsualAgeMs)
     findings.push(
-      warning('backup_old', messages.backupOld({ days: Math.floor(ageMs / 86_400_000) }), 'backup'),
+      warning('backup_old', messages.backupOld.finding({ days: Math.floor(ageMs / 86_400_000) }), 'backup'),
     );
   const nics = parseNics(config.values);
   const changed = (guest.profile?.networks ?? []).flatMap(({ key, bridge, vlan }) =>
@@ -224,13 +229,16 @@ function gapFindings(
   );
   if (changed.length > 0)
     findings.push(
-      warning('network_changed', messages.networkChanged({ keys: changed.join(', ') }), 'bridges'),
+      warning('network_changed', messages.networkChanged.finding({ keys: changed.join(', ') }), 'bridges'),
     );
   const added =
     guest.profile?.disks.filter(({ key, storage }) => storage !== null && !(key in config.values)) ?? [];
   if (added.length > 0)
     findings.push(
-      warning('disks_not_in_backup', messages.disksAdded({ keys: added.map(({ key }) => key).join(', ') })),
+      warning(
+        'disks_not_in_backup',
+        messages.disksAdded.finding({ keys: added.map(({ key }) => key).join(', ') }),
+      ),
     );
   return findings;
 }

@@ -1,13 +1,12 @@
 import { groupBy } from '../../../base/groupBy.ts';
-import type { RecoveryFinding } from '../../../contract/operate/recovery.ts';
 import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import { deletionAfter } from '../../collect/vmids/vmidTimeline.ts';
-import { warning } from '../preflight/findings.ts';
 import type { TaskHistory } from '../probe/taskHistory.ts';
 import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasMissedRun } from './hasMissedRun.ts';
 import { isOneGuest } from './lostGuests.ts';
 import type { PlanContext, StorageGuest } from './planContext.ts';
+import { doubtResult, type RecoveryResult } from './planContext.ts';
 import { haveCoexisted, lastBackupOf } from './storageGuests.ts';
 
 /** Finds the signs that a guest which is known only from its backups was not lost, but deleted or is still running. */
@@ -19,11 +18,8 @@ export function toDoubt(
   code: 'may_be_deleted' | 'may_run_elsewhere',
   reason: Exclude<keyof typeof doubtLabels, 'macReused'>,
   { vmid = 0, days = 0 } = {},
-): RecoveryFinding {
-  return {
-    ...warning(code, messages[reason]({ vmid, days }), 'start'),
-    doubt: doubtLabels[reason]({ vmid }),
-  };
+): RecoveryResult {
+  return doubtResult(code, doubtLabels[reason]({ vmid }), messages[reason]({ vmid, days }));
 }
 
 /**
@@ -35,8 +31,8 @@ export async function findDoubts(
   context: PlanContext,
   guests: readonly StorageGuest[],
   tasks: TaskHistory | null,
-): Promise<Map<StorageGuest, RecoveryFinding>> {
-  const doubts = new Map<StorageGuest, RecoveryFinding>();
+): Promise<Map<StorageGuest, RecoveryResult>> {
+  const doubts = new Map<StorageGuest, RecoveryResult>();
   const notedElsewhere = findNotedElsewhere(context, guests);
   const monitored = findOnOtherClusters(context, guests);
   for (const guest of guests)

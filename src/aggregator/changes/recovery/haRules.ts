@@ -2,7 +2,7 @@ import { groupBy } from '../../../base/groupBy.ts';
 import { haRuleOptionsSchema } from '../../../contract/operate/haSchemas.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type PveHaRule, parsePrioritizedNodes, splitList } from '../../../pve/haConfig.ts';
-import { warning } from '../preflight/findings.ts';
+import { warning } from '../findings/checkResult.ts';
 import { haSid } from '../preflight/haConsequences.ts';
 import { omit } from './addSetting.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
@@ -87,7 +87,8 @@ export async function planHaRules(
     if (step === 'done') continue;
     for (const draft of members) {
       const rights = step && (await context.rights.check([step], draft.guest)).join(', ');
-      if (step === null) addFindings(draft, warning('setting_omitted', messages.ruleOmitted({ name })));
+      if (step === null)
+        addFindings(draft, warning('setting_omitted', messages.ruleOmitted.finding({ name })));
       else if (rights) omit(draft, messages.ruleLabel({ name }), messages.rightsMissing({ rights }));
       else
         draft.settings.push({

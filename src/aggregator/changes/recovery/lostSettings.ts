@@ -1,10 +1,9 @@
 import { formatBytes } from '../../../base/format.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
 import type { SettingChange } from '../../../contract/model/history.ts';
 import { toGuestProfile } from '../../collect/backups/guestProfiles.ts';
 import { redactSetting, toSettingChange } from '../../collect/guestConfigs/compareSettings.ts';
-import { warning } from '../preflight/findings.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { savedIdentityOf } from './lostGuests.ts';
@@ -21,7 +20,7 @@ export async function findLostSettings(
   { sources, choices }: PlanContext,
   guest: LostGuest,
   backup: InspectedBackup,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const takenAtMs = (backup.listEntry.taken_at ?? 0) * 1000;
   if (guest.profile == null || takenAtMs > guest.lastSeenMs) return [];
   const { values } = backup.config;
@@ -47,7 +46,7 @@ export async function findLostSettings(
       labels.push({ key, text: key });
   }
   const settings = labels.map(({ text }) => text).join(', ');
-  return settings === '' ? [] : [warning('settings_lost', messages.settingsLost({ settings }))];
+  return settings === '' ? [] : [warning('settings_lost', messages.settingsLost.finding({ settings }))];
 }
 
 /** Other findings report a new bridge, VLAN, network device or disk. */

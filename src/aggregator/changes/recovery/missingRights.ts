@@ -1,10 +1,10 @@
 import { formatNameList } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { grantCommands } from '../../../contract/config/pveumCommands.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import type { RecoveryPlan } from '../../../contract/operate/recovery.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import type { IntentActor } from '../intentActor.ts';
 import { stepPrivilegeFindings } from '../operations/accessFindings.ts';
 import { operationByName } from '../operations/operationRegistry.ts';
@@ -51,7 +51,7 @@ export class MissingRights {
   }
 
   /** Records and returns the privileges that findings name. */
-  add(findings: readonly PlanFinding[]): string[] {
+  add(findings: readonly CheckResult[]): string[] {
     const privileges = findings.flatMap(({ privilege }) => privilege ?? []);
     for (const { name, path } of privileges)
       this.#pathsByPrivilege.set(name, (this.#pathsByPrivilege.get(name) ?? new Set<string>()).add(path));

@@ -1,14 +1,13 @@
 import { holdsGuestData } from '../../../base/guestDisk.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { permissionSchema } from '../../../contract/intent/permissions.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import type { RecoveryFinding } from '../../../contract/operate/recovery.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import { readMappings } from '../../collect/placement/nodeReads.ts';
+import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import { mappingPath } from '../guest/hostDevices.ts';
 import { pveshLine } from '../operations/rootCommand/pveshLine.ts';
-import { blocked, firstBlocker, note, warning } from '../preflight/findings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { nicFindings } from '../preflight/nicFindings.ts';
 import { settingConflicts } from '../preflight/settingConflicts.ts';
@@ -30,6 +29,7 @@ import {
   type PlacedDraft,
   type Placement,
   type PlanContext,
+  type RecoveryResult,
 } from './planContext.ts';
 import { drillSteps, startSteps } from './runSteps.ts';
 import { newVmidWord } from './survivingDisks.ts';
@@ -51,7 +51,7 @@ const handledCodes = new Set([
 
 interface Candidate {
   readonly placement: Placement;
-  readonly findings: PlanFinding[];
+  readonly findings: CheckResult[];
   /** Lower is better, and earlier entries matter more. */
   readonly rank: readonly number[];
 }
@@ -111,8 +111,8 @@ export async function placeGuest(
 async function checkRights(
   { rights, isDrill }: PlanContext,
   draft: PlacedDraft,
-  findings: readonly PlanFinding[],
-): Promise<PlanFinding[]> {
+  findings: readonly CheckResult[],
+): Promise<CheckResult[]> {
   const steps = isDrill ? drillSteps([draft], false) : startSteps(draft);
   const names = [
     ...rights.add(findings),
@@ -179,7 +179,7 @@ function chooseBridges(
   const nics = parseNics(backup.config.values);
   const isOnOneBridge = new Set(nics.map(({ bridge }) => bridge)).size === 1;
   const bridges = new Map<string, string>();
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   for (const { key, bridge } of nics) {
     if (bridge === null || bridges.has(bridge)) continue;
     const current = existing?.config.nics.find((nic) => nic.key === key)?.bridge ?? bridge;
@@ -190,7 +190,9 @@ function chooseBridges(
         : undefined;
     bridges.set(bridge, chosen.get(bridge) ?? other ?? current);
     if (other !== undefined)
-      findings.push(warning('bridge_replaced', messages.bridgeReplaced({ bridge, other }), 'bridges'));
+      findings.push(
+        warning('bridge_replaced', messages.bridgeReplaced.finding({ bridge, other }), 'bridges'),
+      );
   }
   return { bridges: Object.fromEntries(bridges), findings };
 }
@@ -200,19 +202,21 @@ async function checkPlace(
   context: PlanContext,
   draft: InspectedDraft,
   target: Placement,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { probe, isDrill } = context;
   const { guest, existing, start } = draft;
   const backup = withBridges(draft.backup, target.bridges);
   const check = { backup, target, probe, users: context.target.users };
   if (existing !== undefined) {
     const drives = await findMissingImages(probe, target.node, existing.config.values);
-    return drives.length === 0 || existing.isRunning ? [] : [note('iso_missing', messages.willEject())];
+    return drives.length === 0 || existing.isRunning
+      ? []
+      : [note('iso_missing', messages.willEject.finding())];
   }
   const options = { keep_mac_addresses: true, skip_bind_mounts: isDrill || guest.choices.skip_bind_mounts };
   const findings = (await newGuestFindings(check, options)).flatMap((found) => {
     const { code, message } = found;
-    if (code === 'iso_missing') return note(code, messages.willEject());
+    if (code === 'iso_missing') return note(code, messages.willEject.finding());
     if (code === 'vmid_has_volumes') return blocked(code, message, 'new_vmid');
     if (code === 'root_only')
       return blocked(code, message, bindMountsOf(backup).length > 0 ? 'skip_bind_mounts' : null);
@@ -234,7 +238,7 @@ async function startProblems(
   probe: ClusterProbe,
   { config: { values }, listEntry: { kind } }: InspectedBackup,
   { node }: Placement,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const findings = [
     ...settingConflicts(kind, values),
     ...(await nicFindings(probe, node, parseNics(values))),
@@ -249,13 +253,13 @@ async function startProblems(
     )
       findings.push(blocked('mapping_missing', messages.mappingMissing({ key, name, node }), 'start'));
     if (/^dev\d+$/.test(key))
-      findings.push(warning('device_unchecked', messages.deviceUnchecked({ key, node })));
+      findings.push(warning('device_unchecked', messages.deviceUnchecked.finding({ key, node })));
   }
   return findings;
 }
 
 /** Adds the restore as a command, if the lack of `root` is all that prevents it. */
-function withRootCommand({ backup }: InspectedDraft, { placement, findings }: Candidate): RecoveryFinding[] {
+function withRootCommand({ backup }: InspectedDraft, { placement, findings }: Candidate): RecoveryResult[] {
   const others = findings.filter(({ code }) => code !== 'root_only' && code !== 'token_lacks_privilege');
   const command = pveshLine(newGuestCall(backup, placement, { keep_mac_addresses: true }));
   if (command === null || firstBlocker(others) !== null) return findings;

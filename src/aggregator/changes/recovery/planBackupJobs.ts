@@ -7,12 +7,12 @@ import type { NewBackupJob } from '../../../contract/operate/newBackupJob.ts';
 import { keepAll, normalizeRetention } from '../../../contract/operate/retention.ts';
 import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
 import { mayBeSameStorage } from '../../collect/backups/scheduledJob.ts';
+import { blocked, note, warning } from '../findings/checkResult.ts';
 import { findExposingJob } from '../guards/backups/findExposedBackups.ts';
 import { jobIdOf } from '../guards/backups/jobEdit.ts';
 import { includesGuest, type JobGuest, readWorstRetention } from '../guards/backups/jobRetention.ts';
 import { isSystemStorage } from '../operations/backupJobs/jobChecks.ts';
 import { parseStep } from '../operations/operationService.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import { disksByStorage } from '../restore/restoreFindings.ts';
 import { addSetting, omit } from './addSetting.ts';
@@ -56,7 +56,10 @@ export async function planBackupJobs(
       if (storage === undefined)
         omit(draft, messages.anyJobLabel(), messages.noJobStorage({ node: guest.node }), 'backup_storage');
       else if (storages.has(storage))
-        addFindings(draft, warning('job_merged', messages.jobMerged({ job: former?.id ?? '', storage })));
+        addFindings(
+          draft,
+          warning('job_merged', messages.jobMerged.finding({ job: former?.id ?? '', storage })),
+        );
       else {
         storages.add(storage);
         memberships.push({ ...member, storage, former });
@@ -106,10 +109,10 @@ async function needsJob(context: PlanContext, { draft, guest }: JobMember): Prom
       hasBackupsOn(context, guest.vmid, job.storage) &&
       (await readWorstRetention(probe.api, job, guest.node)) !== keepAll
     )
-      addFindings(draft, warning('job_prunes', messages.jobPrunes({ job: job.id }), 'new_vmid'));
+      addFindings(draft, warning('job_prunes', messages.jobPrunes.finding({ job: job.id }), 'new_vmid'));
   const [first] = jobs;
   if (first !== undefined && chosen != null && !draft.existing)
-    addFindings(draft, note('job_exists', messages.jobExists({ job: first.id, storage: chosen })));
+    addFindings(draft, note('job_exists', messages.jobExists.finding({ job: first.id, storage: chosen })));
   return first === undefined && chosen !== null && draft.backup.config.values.template !== '1';
 }
 
@@ -200,11 +203,11 @@ async function addJob(
     const step = { operation: 'create_backup_job', vmid: guest.vmid, options } as const;
     parseStep(step);
     if (!(await addSetting(context, draft, label, [step])) || !needsApproval) continue;
-    const advice = messages.retentionNeedsApproval({
+    const advice = messages.retentionNeedsApproval.finding({
       retention,
       job: jobIdOf(options),
     });
-    draft.followUps.push(advice);
+    draft.followUps.push(advice.explanation);
     addFindings(draft, note('retention_needs_approval', advice));
   }
 }

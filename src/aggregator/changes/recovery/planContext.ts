@@ -1,4 +1,5 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
@@ -19,6 +20,8 @@ import type { RecoveredGuest } from '../../store/repositories/recoveryRepository
 import type { TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import type { CopyReader, FoundCopy } from '../guards/duplicates/copyReader.ts';
 import { guestSize } from '../guest/guestChanges.ts';
 import type { IntentActor } from '../intentActor.ts';
@@ -55,7 +58,7 @@ export interface Candidate extends Pick<SavedGuest, 'vmid' | 'name' | 'node' | '
   /** Its backups on `from_storage`. */
   readonly series?: StorageGuest;
   /** Why it may not be lost at all. */
-  readonly doubt?: RecoveryFinding | undefined;
+  readonly doubt?: RecoveryResult | undefined;
   /** Whether it was marked as not needed, or came back after an earlier loss and was gone before the latest one. */
   readonly isObsolete?: boolean;
 }
@@ -107,10 +110,21 @@ export interface Placement extends RestoreTarget {
   readonly canFailOver: boolean;
 }
 
+/** A result about a guest, with the fields that only a recovery's reply has. */
+export type RecoveryResult = CheckResult & Pick<RecoveryFinding, 'commands' | 'doubt'>;
+
+/** Returns the warning about a guest that may not be lost. `doubt` says why in a few words. */
+export function doubtResult(code: string, doubt: string, explanation: string): RecoveryResult {
+  return {
+    ...warning(code, explain(checkMessages.mayNotBeLost.finding({ doubt }), explanation), 'start'),
+    doubt,
+  };
+}
+
 /** The plan for one guest, which each stage of the planner adds to. */
 export interface GuestDraft {
   readonly guest: LostGuest;
-  readonly findings: RecoveryFinding[];
+  readonly findings: RecoveryResult[];
   /** The steps that follow its start, with their labels. */
   readonly settings: { readonly label: string; readonly steps: readonly OperationStep[] }[];
   /** What the user still has to do after the run. */
@@ -142,7 +156,7 @@ export function isPlaced(draft: GuestDraft): draft is PlacedDraft {
 }
 
 /** Adds findings to a guest's plan, which a blocking one ends. */
-export function addFindings(draft: GuestDraft, ...findings: readonly RecoveryFinding[]): void {
+export function addFindings(draft: GuestDraft, ...findings: readonly RecoveryResult[]): void {
   draft.findings.push(...findings);
   if (firstBlocker(findings) !== null) draft.status = 'blocked';
 }

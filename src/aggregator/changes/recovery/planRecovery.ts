@@ -1,5 +1,6 @@
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { groupBy } from '../../../base/groupBy.ts';
+import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import { attachedPrefix } from '../../../domain/backups/attachCommand.ts';
 import { LostHardware } from '../../../domain/hardware/lostHardware.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -7,7 +8,7 @@ import { storageAliases } from '../../../pve/restoreLog.ts';
 import type { SavedGuest } from '../../collect/backups/backupInventory.ts';
 import { listingsByVmid } from '../../collect/backups/backupListing.ts';
 import type { StorageConfig } from '../../collect/storage/storageSites.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked } from '../findings/checkResult.ts';
 import { haStateOf } from '../probe/clusterFacts.ts';
 import { readListings } from '../restore/backupList.ts';
 import { checkBackupSurvival } from './backupSurvival.ts';
@@ -53,7 +54,7 @@ export interface DraftPlan {
   /** The storages that a reinstalled target had, and lacks now. */
   readonly missingStorages: readonly StorageConfig[];
   /** What concerns several guests. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly ExplainedFinding[];
   /** Why the target's list of backups may be incomplete. */
   readonly problems: readonly string[];
 }

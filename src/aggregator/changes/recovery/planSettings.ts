@@ -1,8 +1,8 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { orNull } from '../../../http/orNull.ts';
+import { warning } from '../findings/checkResult.ts';
 import { guardScheduledBackups } from '../guards/backups/jobRules.ts';
-import { warning } from '../preflight/findings.ts';
 import { addSetting, omit } from './addSetting.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { haGroupOf, parseHaArguments, planHaRules, violates } from './haRules.ts';
@@ -78,6 +78,7 @@ async function planHa(context: PlanContext, draft: PlacedDraft): Promise<boolean
   const { name, rule } = haGroupOf(context, draft.guest);
   const fits = rule && !violates(context, rule, draft.guest.vmid, draft.placement.node, () => undefined);
   if (fits) options.group = name;
-  else if (name !== '') addFindings(draft, warning('setting_omitted', messages.groupOmitted({ name })));
+  else if (name !== '')
+    addFindings(draft, warning('setting_omitted', messages.groupOmitted.finding({ name })));
   return addSetting(context, draft, messages.haLabel(), [{ operation: 'add_to_ha', options }]);
 }

@@ -1,14 +1,24 @@
 import { formatBytes, formatNameList } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { dayMs } from '../../../base/units.ts';
+import { type Finding, worstFirst } from '../../../contract/finding.ts';
+import {
+  about,
+  distinct,
+  type ExplainedFinding,
+  explain,
+  toGuestSubject,
+} from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../../contract/operate/recovery.ts';
 import { keepAll, normalizeRetention } from '../../../contract/operate/retention.ts';
 import { attachCommand, readAccessCommands } from '../../../domain/backups/attachCommand.ts';
 import { isRejection } from '../../../domain/states/freshnessStates.ts';
-import { blocked } from '../preflight/findings.ts';
+import { blocked, type CheckResult, findingsIn, toReleased } from '../findings/checkResult.ts';
+import { checkMessages, effectMessages } from '../findings/findingMessages.ts';
+import { restoredBackupFindings } from '../findings/lossFindings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { savedIdentityOf, vmidsOf } from './lostGuests.ts';
@@ -24,7 +34,7 @@ const severities = ['blocked', 'unknown', 'warning', 'permitted'];
 const accessCodes = ['backup_not_found', 'backup_needs_key', 'newer_backup_elsewhere'];
 
 /** @param blockers what prevents any run, apart from the guests */
-export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]): RecoveryPlan {
+export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]): RecoveryPlan {
   const { context, room } = plan;
   const drafts = plan.drafts.filter((draft) => !isFromEarlierLoss(draft));
   const { choices, facts, saved } = context;
@@ -56,17 +66,24 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly PlanFinding[]
   const needsConfirmation = drafts.some(
     (draft) => draft.status === 'ready' && draft.start && draft.needsConfirmation,
   );
+  const warnings = warningsOf(plan);
   return {
     summary,
     is_complete: drafts.length > 0 && count('blocked') + incomplete === 0 && saved.hasAllGuests,
     blockers: [
-      ...blockers,
+      ...blockers.map(toReleased),
       ...(facts.quorate === false
         ? [blocked('no_quorum', messages.noQuorum({ target: choices.target }))]
         : []),
       ...(count('ready') === 0 ? [blocked('nothing_to_recover', messages.nothingReady())] : []),
     ],
-    warnings: warningsOf(plan),
+    warnings: warnings.map(({ explanation }) => explanation),
+    ranked_findings: worstFirst([
+      effectMessages.recovers.finding({ count: count('ready'), target: choices.target }),
+      ...(needsConfirmation ? [messages.confirm.finding({ place })] : []),
+      ...drafts.flatMap(guestFindings),
+      ...warnings,
+    ]),
     confirmation: needsConfirmation
       ? { prompt: messages.confirm({ place }), phrase: `${place} is off` }
       : null,
@@ -120,7 +137,7 @@ function warningsOf({
   drafts,
   problems,
   warnings,
-}: DraftPlan): string[] {
+}: DraftPlan): ExplainedFinding[] {
   const { source } = choices;
   const error = sources.errorOf(source);
   const selected = new Set(drafts.flatMap(({ guest }) => vmidsOf(guest)));
@@ -146,16 +163,20 @@ function warningsOf({
   );
   const unread = [...new Set(orphans.flatMap(({ unreadStorages }) => unreadStorages))].join(', ');
   return [
-    ...(unread === '' ? [] : [messages.disksNotChecked({ storages: unread })]),
-    ...(saved.hasAllGuests ? [] : [messages.listIncomplete({ source })]),
-    ...(error !== null && isRejection(error.code) ? [messages.sourceResponds({ source })] : []),
-    ...(startsUnrecorded && !isDrill ? [messages.originUnknown()] : []),
+    ...(unread === '' ? [] : [messages.disksNotChecked.finding({ storages: unread })]),
+    ...(saved.hasAllGuests ? [] : [messages.listIncomplete.finding({ source })]),
+    ...(error !== null && isRejection(error.code) ? [messages.sourceResponds.finding({ source })] : []),
+    ...(startsUnrecorded && !isDrill ? [messages.originUnknown.finding()] : []),
     ...warnings,
-    ...(earlier.length === 0 ? [] : [messages.notInThisLoss({ guests: formatNameList(earlier, 10) })]),
-    ...stranded.map((guest) => messages.haFailed({ guest: guestLabel(guest) })),
-    ...unused.map(({ vmid }) => messages.guestUnknown({ vmid, source })),
-    ...(drafts.some(lacksAccess) || drafts.length === 0 || choices.from_backups ? problems : []),
-    ...(hasJob ? [messages.jobKeepsAll()] : []),
+    ...(earlier.length === 0
+      ? []
+      : [messages.notInThisLoss.finding({ guests: formatNameList(earlier, 10) })]),
+    ...stranded.map((guest) => messages.haFailed.finding({ guest: guestLabel(guest) })),
+    ...unused.map(({ vmid }) => messages.guestUnknown.finding({ vmid, source })),
+    ...(drafts.some(lacksAccess) || drafts.length === 0 || choices.from_backups
+      ? problems.map((text) => explain(checkMessages.backupsUnchecked.finding(), text))
+      : []),
+    ...(hasJob ? [messages.jobKeepsAll.finding()] : []),
   ];
 }
 
@@ -175,6 +196,20 @@ function describeFormerJobs(drafts: readonly GuestDraft[]): string[] {
 
 export function nameOf({ guest, backup }: GuestDraft): string | null {
   return guest.name ?? (backup === undefined ? null : savedIdentityOf(backup).name);
+}
+
+/** Only a guest that the run includes has consequences. That another one is blocked is one for the plan. */
+function guestFindings(draft: GuestDraft): Finding[] {
+  const subject = toGuestSubject({ ...draft.guest, name: nameOf(draft) });
+  const blocker = firstBlocker(draft.findings);
+  if (draft.status === 'blocked' && blocker !== null)
+    return about(subject, [explain(checkMessages.notRecovered.finding(), blocker.message)]);
+  if (draft.status !== 'ready') return [];
+  const takenAt = draft.existing ? null : (draft.backup?.listEntry.taken_at ?? null);
+  return [
+    ...distinct(findingsIn(draft.findings, subject)),
+    ...about(subject, restoredBackupFindings(takenAt)),
+  ];
 }
 
 function toPlannedGuest(draft: GuestDraft): PlannedGuest {
@@ -206,9 +241,9 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
     disk_bytes: size?.diskBytes ?? null,
     start: draft.start,
     settings: draft.settings.map(({ label }) => label),
-    findings: findings.filter(
-      ({ message }, index) => findings.findIndex((other) => other.message === message) === index,
-    ),
+    findings: findings
+      .filter(({ message }, index) => findings.findIndex((other) => other.message === message) === index)
+      .map(toReleased),
     backups: draft.alternatives
       .slice(0, maxAlternatives)
       .map(({ volume, taken_at }) => ({ volume, taken_at })),

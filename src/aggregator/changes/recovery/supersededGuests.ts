@@ -1,10 +1,11 @@
 import { groupBy } from '../../../base/groupBy.ts';
 import { generatedIdsOf } from '../../../pve/guestIdentity.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { blocked } from '../findings/checkResult.ts';
 import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { matchOf, savedIdentityOf } from './lostGuests.ts';
 import {
   addFindings,
+  doubtResult,
   type GuestDraft,
   type InspectedDraft,
   isViable,
@@ -61,10 +62,11 @@ export function markSuperseded({ earlier, choices }: PlanContext, all: readonly 
       if (hasCoexisted && (ran(draft) === 1 || !draft.start)) continue;
       draft.start = false;
       if (!hasCoexisted && own.start !== false) draft.status = 'skipped';
-      addFindings(draft, {
-        ...warning('superseded', messages.superseded({ vmid: kept.guest.vmid }), 'start'),
-        doubt: doubtLabels.superseded({ vmid: kept.guest.vmid }),
-      });
+      const params = { vmid: kept.guest.vmid };
+      addFindings(
+        draft,
+        doubtResult('superseded', doubtLabels.superseded(params), messages.superseded(params)),
+      );
     }
   }
 }

@@ -2,6 +2,7 @@ import { shellWord } from '../../../base/shellLine.ts';
 import { storageCapabilities } from '../../../base/storageCapabilities.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import { isReplicaOlderThan } from '../../../contract/model/replicationOf.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { disksOnlyInReplica } from '../../../domain/backups/backupDisks.ts';
@@ -10,9 +11,10 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { confirmsVolume } from '../../../pve/api/confirmsVolume.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { asWarning, blocked, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { survivorRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
-import { blocked, warning } from '../preflight/findings.ts';
 import { usesFirewall } from './checkFirewall.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { addFindings, type GuestDraft, type PlanContext } from './planContext.ts';
@@ -90,32 +92,40 @@ export async function checkSurvivingDisks(context: PlanContext, draft: GuestDraf
   });
   // A guest with the old VMID would adopt any disks there.
   const mayAdopt = unreadStorage !== undefined && (guest.choices.new_vmid ?? guest.vmid) === guest.vmid;
-  const toFinding = guest.choices.backup === undefined || mayAdopt ? blocked : warning;
+  const isAccepted = !(guest.choices.backup === undefined || mayAdopt);
   if (refusal !== null) {
     const isTemplate = guest.listed?.isTemplate === true;
     const message =
       completeOn && isTemplate ? messages.templateSurvives({ command: moveTo(completeOn) }) : refusal;
+    const result = blocked('disks_survive', message, 'backup');
     addFindings(draft, {
-      ...toFinding('disks_survive', message, 'backup'),
+      ...(isAccepted ? asWarning(result, checkMessages.newerDataUnused.finding()) : result),
       commands: [...commands].filter((command) => message.includes(command)),
     });
   }
   if (completeOn !== undefined) return;
   // The last known state of a job can be outdated, and is lost with its node, so every replica is named.
   if (replicas === null && mayBeReplicated(context, disks))
-    addFindings(draft, warning('disks_may_survive', messages.replicasUnknown()));
+    addFindings(draft, warning('disks_may_survive', messages.replicasUnknown.finding()));
   for (const { job, isOnline } of replicas?.filter((replica) => !newer.includes(replica)) ?? []) {
     const describe = isOnline ? messages.olderReplica : messages.unreachableReplica;
-    addFindings(draft, warning('disks_may_survive', describe({ node: job.target })));
+    addFindings(draft, warning('disks_may_survive', describe.finding({ node: job.target })));
   }
   if (newer.length > 0) return;
   const unknown = findOtherVolumes(context, guest.vmid, found).join(', ');
   if (unknown !== '')
-    addFindings(draft, warning('disks_may_survive', messages.otherVolumesSurvive({ volumes: unknown })));
+    addFindings(
+      draft,
+      warning('disks_may_survive', messages.otherVolumesSurvive.finding({ volumes: unknown })),
+    );
   const others = disks.filter(({ key }) => !found.some((disk) => disk.key === key));
   for (const storage of new Set(others.map(({ volume }) => storageOfVolume(volume)))) {
     const doubt = describeDoubt(context, draft, storage);
-    if (doubt !== null) addFindings(draft, warning('disks_may_survive', doubt));
+    if (doubt !== null)
+      addFindings(
+        draft,
+        warning('disks_may_survive', explain(checkMessages.survivorsUnchecked.finding(), doubt)),
+      );
   }
 }
 

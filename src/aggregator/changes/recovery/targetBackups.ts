@@ -1,10 +1,10 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import type { BackupListing } from '../../collect/backups/backupListing.ts';
 import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import { maxReadsPerVmid, splitBackups } from '../backupOwners/splitBackups.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { inspectBackup } from '../restore/inspectBackup.ts';
@@ -16,7 +16,7 @@ export type TargetListing = BackupListing & { readonly isShared: boolean };
 export class TargetBackups {
   readonly #probe: ClusterProbe;
   readonly #maxReads: number;
-  readonly #results = new Map<string, Promise<InspectedBackup | PlanFinding>>();
+  readonly #results = new Map<string, Promise<InspectedBackup | CheckResult>>();
 
   constructor(probe: ClusterProbe, vmidCount: number) {
     this.#probe = probe;
@@ -24,7 +24,7 @@ export class TargetBackups {
   }
 
   /** See {@link inspectBackup}. */
-  inspect(listing: TargetListing, { volume }: ListedBackup): Promise<InspectedBackup | PlanFinding> {
+  inspect(listing: TargetListing, { volume }: ListedBackup): Promise<InspectedBackup | CheckResult> {
     const key = `${listing.node} ${volume}`;
     const result =
       this.#results.get(key) ?? inspectBackup(this.#probe.api, this.#probe, listing.node, volume, listing);

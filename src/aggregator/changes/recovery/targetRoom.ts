@@ -1,8 +1,8 @@
 import { isThinType } from '../../../base/storageCapabilities.ts';
 import { compareNatural, joinSentences } from '../../../base/text.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { RecoveryPlan } from '../../../contract/operate/recovery.ts';
-import { blocked } from '../preflight/findings.ts';
+import { asWarning, blocked, type CheckResult } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import { memoryFindings, readUncommittedMemory } from '../restore/freeMemory.ts';
 import type { InspectedBackup } from '../restore/inspectBackup.ts';
@@ -56,7 +56,7 @@ export class TargetRoom {
   }
 
   /** Checks a guest against what the guests before it have left. */
-  findings(draft: InspectedDraft, target: RestoreTarget): PlanFinding[] {
+  findings(draft: InspectedDraft, target: RestoreTarget): CheckResult[] {
     const { choices, isDrill } = this.#context;
     const { node } = target;
     const memory = needsMemory(draft)
@@ -120,7 +120,7 @@ export class TargetRoom {
     });
   }
 
-  #spaceFindings(backup: InspectedBackup, target: RestoreTarget, mayOvercommit: boolean): PlanFinding[] {
+  #spaceFindings(backup: InspectedBackup, target: RestoreTarget, mayOvercommit: boolean): CheckResult[] {
     const facts = this.#factsOf(target.node);
     const used = disksByStorage(backup, target.storage);
     const rows = facts.storages.filter(({ storage }) => used.has(storage));
@@ -133,7 +133,7 @@ export class TargetRoom {
     return spaceFindings(backup, target, facts, taken).map((found) => {
       if (found.code === 'storage_unavailable' || (found.verdict === 'blocked' && !isThin)) return found;
       return mayOvercommit
-        ? { ...found, verdict: 'warning' }
+        ? asWarning(found, checkMessages.overcommitted.finding())
         : toBlocker(found, messages.spaceAdvice(), 'overcommit_storage');
     });
   }
@@ -186,6 +186,6 @@ function needsMemory({ start, existing }: GuestDraft): boolean {
   return start && existing?.isRunning !== true;
 }
 
-function toBlocker({ code, message }: PlanFinding, advice: string, field: string): PlanFinding {
+function toBlocker({ code, message }: CheckResult, advice: string, field: string): CheckResult {
   return blocked(code, joinSentences(message, advice), field);
 }

@@ -1,11 +1,13 @@
 import { formatBytes } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { attachedTo, type GuestDisk, holdsGuestData, parseDisks } from '../../../base/guestDisk.ts';
+import { type ExplainedFinding, explain } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { replicableTypes } from '../../../ha/localResources/checkReplicas.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { listNodeVolumes } from '../../collect/replication/nodeVolumes.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { isLeftToRoot, lacksPrivilege } from '../preflight/privilegeFindings.ts';
 import type { StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
@@ -69,7 +71,12 @@ export async function areVolumesLeftToRoot(
 ): Promise<boolean> {
   for (const storage of probe.api.forRoot ? storagesOf(await readLocalDisks(probe, guest)) : [])
     if (await lacksPrivilege(probe, `/storage/${storage}`, ['Datastore.Allocate']))
-      return isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Config.Disk', caveat);
+      return isLeftToRoot(
+        probe,
+        `/vms/${guest.vmid}`,
+        'VM.Config.Disk',
+        explain(checkMessages.replicaUnchecked.finding(), caveat),
+      );
   return false;
 }
 
@@ -86,11 +93,15 @@ export async function listLeftovers(
 }
 
 /** Returns a warning for each of a guest's local disks that its replica lacks. */
-export function describeSkippedDisks(local: readonly GuestDisk[], guest: Guest, target: string): string[] {
+export function describeSkippedDisks(
+  local: readonly GuestDisk[],
+  guest: Guest,
+  target: string,
+): ExplainedFinding[] {
   return local.flatMap(({ key, isReplicated, role }) =>
     isReplicated || role === 'unused'
       ? []
-      : messages.diskSkipped({ disk: key, guest: guestLabel(guest), target }),
+      : messages.diskSkipped.finding({ disk: key, guest: guestLabel(guest), target }),
   );
 }
 
@@ -99,7 +110,7 @@ export interface ReplicaPlan {
   readonly bytes: number;
   /** The free space of the target's fullest storage; `null` if it is unknown. */
   readonly freeBytes: number | null;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly ExplainedFinding[];
 }
 
 /** Checks that a guest's disks can be replicated, and that the target can take them. Proxmox checks only the first. */
@@ -140,14 +151,14 @@ export async function planReplica(
     const needed = await readNeededBytes(probe, guest, group, (name) => rowOf(node, name)?.sparse === true);
     const { storage = '', freeBytes = null } = rowOf(target, group[0]?.storage ?? null) ?? {};
     bytes += needed.likelyBytes;
-    if (freeBytes === null) warnings.push(messages.spaceUnknown({ storage, target }));
+    if (freeBytes === null) warnings.push(messages.spaceUnknown.finding({ storage, target }));
     else free.push(freeBytes);
     if (freeBytes === null || freeBytes >= needed.likelyBytes) continue;
     const params = { storage, target, needed: formatBytes(needed.likelyBytes), free: formatBytes(freeBytes) };
     // A replica that is replaced frees its space first.
     if (needed.minBytes > freeBytes && existing?.length === 0)
       return { code: 'storage_full', message: messages.tooLittleSpace(params) };
-    warnings.push(messages.mayNotFit(params));
+    warnings.push(messages.mayNotFit.finding(params));
   }
   return { bytes, freeBytes: free.length === 0 ? null : Math.min(...free), warnings };
 }

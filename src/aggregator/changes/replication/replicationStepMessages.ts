@@ -1,7 +1,14 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  losesData,
+  outage,
+  uncheckedDetail,
+  weakens,
+} from '../../../contract/findingCatalog.ts';
 
 /** Refusals, previews and failures of the operations on replication jobs. */
-export const replicationStepMessages = defineMessages('replicationStep', {
+export const replicationStepMessages = defineFindings('replicationStep', {
   noJobs: '{guest} has no replication job.',
   noJob: '{guest} has no replication job to {target}. Check the name of the node.',
   beingRemoved: 'Proxmox is removing job {job}. Try again in a minute.',
@@ -19,9 +26,16 @@ export const replicationStepMessages = defineMessages('replicationStep', {
     '{target} has no active storage {storage}. Create the ZFS pool there, and add the node to the storage in Proxmox.',
   tooLittleSpace:
     'The replica needs {needed} on {storage}, but {target} has only {free} free. Free up space there first.',
-  mayNotFit:
+  mayNotFit: outage(
+    'Space',
+    '{storage} on {target} may fill up and stop its guests',
     'The replica may need up to {needed} on {storage}, but {target} has only {free} free. A full pool stops its guests.',
-  spaceUnknown: 'The free space of {storage} on {target} was not checked.',
+  ),
+  spaceUnknown: uncheckedDetail(
+    'Free space',
+    'Not checked on {target}',
+    'The free space of {storage} on {target} was not checked.',
+  ),
   volumesHidden:
     'The volumes of {guest} on {node} could not be listed. Check that its storages are active, and that the API token has VM.Config.Disk on the guest.',
   leftoverVolumes:
@@ -44,24 +58,56 @@ export const replicationStepMessages = defineMessages('replicationStep', {
   haMayMigrate: 'HA may migrate {guest} to {target}, unless you shut it down first.',
   requestRepair:
     'Any sync deletes it, so the job must be disabled until you have copied it. To delete it now, request Repair Replication, which needs an approval.',
-  willOverwrite: 'The next sync will overwrite that data.',
+  willOverwrite: losesData(
+    'Replica',
+    'Data that only the replica has will be overwritten',
+    'The next sync will overwrite that data.',
+  ),
   approvalRequired: 'Deleting that replica needs an approval request for this guest.',
   leftoversUnchecked:
     'The API token cannot list volumes. Check with "zfs list" that {target} has none of {guest}, because a new job can delete them.',
   replicaUnchecked:
     'The API token cannot list volumes. Check with "zfs list" that {target} does not have the only copy of a disk of {guest}, because it would be deleted.',
-  willReplicate:
+  willReplicate: informs(
+    'Replica',
+    'Up to {size} on {target}, at {schedule}',
     '{guest} will be copied to {target}, which needs up to {size} there. The job will then run on the schedule {schedule}.',
-  diskSkipped:
+  ),
+  diskSkipped: weakens(
+    'Replication',
+    'Omits {disk}, so no failover to {target}',
     '{disk} is excluded from replication or named after another VMID, so {guest} cannot start on {target} after a failure.',
-  willSync: 'Job {job} will copy the changes of {guest} to {target} within a minute.',
-  willReschedule: 'The schedule of job {job} will change from {before} to {schedule}.',
-  willEnable: 'Job {job} will update the replica of {guest} on {target} again.',
-  willDisable:
+  ),
+  willSync: informs(
+    'Sync',
+    'To {target}, within a minute',
+    'Job {job} will copy the changes of {guest} to {target} within a minute.',
+  ),
+  willReschedule: informs(
+    'Schedule',
+    '{before} → {schedule}',
+    'The schedule of job {job} will change from {before} to {schedule}.',
+  ),
+  willEnable: informs(
+    'Replication',
+    'Resumes to {target}',
+    'Job {job} will update the replica of {guest} on {target} again.',
+  ),
+  willDisable: weakens(
+    'Replication',
+    'Stops, so a failover loses later changes',
     'The replica of {guest} on {target} will stay, but will no longer be updated. A failover would lose all later changes.',
-  willRemove: 'Job {job} and the replica of {guest} on {target} will be deleted.',
-  willRepair:
+  ),
+  willRemove: losesData(
+    'Replica',
+    'The replica on {target} will be deleted',
+    'Job {job} and the replica of {guest} on {target} will be deleted.',
+  ),
+  willRepair: losesData(
+    'Replica',
+    'The replica on {target} will be deleted and copied again',
     'Job {job} and the replica on {target} will be deleted and created again. {guest} cannot fail over to {target} until the full sync has finished.',
+  ),
   syncFailed: 'The sync of job {job} failed with "{error}". Fix the cause. Proxmox will retry it.',
   notStarted:
     'Proxmox has not run job {job} for five minutes. Run "systemctl status pvescheduler" on {node}.',

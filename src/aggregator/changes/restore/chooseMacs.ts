@@ -1,9 +1,9 @@
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { MacOwner } from '../clusterAccess.ts';
-import { note, warning } from '../preflight/findings.ts';
+import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { macsIn } from './fleetMacs.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
@@ -14,7 +14,7 @@ import { restoreMessages as messages } from './restoreMessages.ts';
 export interface MacChoice {
   readonly shouldKeep: boolean;
   /** Explains the choice in a preview; empty if it needs no explanation. */
-  readonly findings: readonly PlanFinding[];
+  readonly findings: readonly CheckResult[];
   /** Why the guest does not keep its addresses, although it has its own VMID. */
   readonly reason?: string;
 }
@@ -81,7 +81,7 @@ export async function chooseOverwriteMacs(
       shouldKeep: true,
       findings: unknownVmids.every((other) => other === vmid)
         ? []
-        : [warning('macs_unchecked', messages.overwriteMacsUnchecked())],
+        : [warning('macs_unchecked', messages.overwriteMacsUnchecked.finding())],
     }
   );
 }
@@ -109,7 +109,7 @@ async function chooseAmong(
   }
   return {
     shouldKeep: true,
-    findings: vmid === backup.listEntry.vmid ? [note('identity_kept', messages.identityKept())] : [],
+    findings: vmid === backup.listEntry.vmid ? [note('identity_kept', messages.identityKept.finding())] : [],
   };
 }
 
@@ -130,6 +130,11 @@ function renewed(reason: string): MacChoice {
   return {
     shouldKeep: false,
     reason,
-    findings: [warning('identity_renewed', joinSentences(messages.identityRenewed(), reason))],
+    findings: [
+      warning(
+        'identity_renewed',
+        explain(messages.identityRenewed.finding(), joinSentences(messages.identityRenewed(), reason)),
+      ),
+    ],
   };
 }

@@ -1,11 +1,10 @@
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { readLogLines } from '../../../pve/taskLog.ts';
 import { lifecycleTaskType } from '../../collect/tasks/lifecycleTasks.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { warning } from '../preflight/findings.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
 /** Warns if an earlier restore of the same backup failed. */
@@ -22,7 +21,7 @@ export async function earlierFailureFindings(
   api: ClusterApi,
   node: string,
   { volume, kind }: ListedBackup,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const name = volume.slice(volume.indexOf('/') + 1);
   const typefilter = lifecycleTaskType(kind, 'restore');
   try {
@@ -32,7 +31,7 @@ export async function earlierFailureFindings(
       if (!(await readLogLines(api, upid, maxLogLines)).some((line) => line.includes(name))) continue;
       return status === null || /^(?:OK$|WARNINGS)/.test(status)
         ? []
-        : [warning('previous_restore_failed', restoreMessages.previousRestoreFailed({ node }))];
+        : [warning('previous_restore_failed', restoreMessages.previousRestoreFailed.finding({ node }))];
     }
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;

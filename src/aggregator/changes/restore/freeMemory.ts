@@ -1,6 +1,5 @@
 import { formatBytes } from '../../../base/format.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
-import { warning } from '../preflight/findings.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
@@ -31,9 +30,10 @@ export async function readUncommittedMemory(probe: ClusterProbe, node: string): 
 }
 
 /** Warns unless a guest's memory is known to fit. */
-export function memoryFindings(node: string, neededBytes: number, freeBytes: number | null): PlanFinding[] {
-  if (freeBytes === null) return [warning('memory_unknown', restoreMessages.memoryUnknown({ node }), 'node')];
+export function memoryFindings(node: string, neededBytes: number, freeBytes: number | null): CheckResult[] {
+  if (freeBytes === null)
+    return [warning('memory_unknown', restoreMessages.memoryUnknown.finding({ node }), 'node')];
   if (neededBytes <= freeBytes) return [];
   const sizes = { needed: formatBytes(neededBytes), free: formatBytes(Math.max(0, freeBytes)) };
-  return [warning('memory_short', restoreMessages.memoryShort({ node, ...sizes }), 'node')];
+  return [warning('memory_short', restoreMessages.memoryShort.finding({ node, ...sizes }), 'node')];
 }

@@ -1,5 +1,4 @@
 import { storageOfVolume } from '../../../base/volumeId.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
@@ -22,8 +21,8 @@ import type { JudgedBackup } from '../../collect/backups/judgeBackups.ts';
 import { judgeBackups } from '../../collect/backups/judgeBackups.ts';
 import { readGuestEvidence } from '../backupOwners/readSubject.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { mayBeCopyOf } from '../guards/duplicates/copyReader.ts';
-import { blocked } from '../preflight/findings.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toListedBackups, usableLocations } from './backupList.ts';
@@ -51,7 +50,7 @@ export async function inspectBackup(
   node: string,
   volume: string,
   listed?: BackupListing,
-): Promise<InspectedBackup | PlanFinding> {
+): Promise<InspectedBackup | CheckResult> {
   const storage = storageOfVolume(volume);
   const location = usableLocations(await probe.facts(), storage).find((row) => row.node === node);
   if (location === undefined)
@@ -121,7 +120,7 @@ export async function judgeForGuest(
 export async function damageFindings(
   api: ClusterApi,
   { listEntry, listing }: InspectedBackup,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { volume, vmid } = listEntry;
   const tests = await api.storedEvidence?.testedBackups(vmid ?? undefined);
   const verdict = toListedBackups(listing, true, tests).find((backup) => backup.volume === volume)?.verdict;

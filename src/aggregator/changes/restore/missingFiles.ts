@@ -1,8 +1,7 @@
 import { parseDisks } from '../../../base/guestDisk.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { orNull } from '../../../http/orNull.ts';
-import { warning } from '../preflight/findings.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
@@ -29,16 +28,17 @@ export async function missingFileFindings(
   probe: ClusterProbe,
   node: string,
   settings: Settings,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const keys = (await findMissingImages(probe, node, settings)).join(', ');
-  const findings = keys === '' ? [] : [warning('iso_missing', restoreMessages.imageMissing({ keys, node }))];
+  const findings =
+    keys === '' ? [] : [warning('iso_missing', restoreMessages.imageMissing.finding({ keys, node }))];
   const { hookscript: volume } = settings;
   if (volume === undefined) return findings;
   const exists = await hasFile(probe, node, volume, 'snippets');
   if (exists === false)
-    findings.push(warning('hookscript_missing', restoreMessages.hookscriptMissing({ volume, node })));
+    findings.push(warning('hookscript_missing', restoreMessages.hookscriptMissing.finding({ volume, node })));
   if (exists === null)
-    findings.push(warning('hookscript_unknown', restoreMessages.hookscriptUnknown({ volume, node })));
+    findings.push(warning('hookscript_unknown', restoreMessages.hookscriptUnknown.finding({ volume, node })));
   return findings;
 }
 

@@ -1,10 +1,10 @@
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { guardMessages } from '../guards/guardMessages.ts';
 import { notChecked } from '../guards/notChecked.ts';
-import { blocked, note, warning } from '../preflight/findings.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../preflight/privilegeFindings.ts';
@@ -27,7 +27,7 @@ export async function newGuestFindings(
   check: RestoreCheck,
   options: NewGuestOptions,
   call = newGuestCall(check.backup, check.target, options),
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { listEntry, config } = backup;
@@ -42,7 +42,7 @@ export async function newGuestFindings(
     restorePrivilegeFindings(check, call, isPrivileged(backup)),
     settingFindings(check, skippedKeys),
   ]);
-  const findings: PlanFinding[] = [];
+  const findings: CheckResult[] = [];
   const haState = haStateOf(facts, vmid);
   if (!isFree) findings.push(blocked('vmid_taken', restoreMessages.vmidTaken({ vmid }), 'vmid'));
   else if (haState === undefined) findings.push(await unknownHaFinding(probe, vmid));
@@ -52,20 +52,26 @@ export async function newGuestFindings(
     ?.map(({ volid }) => volid)
     .join(', ');
   if (isFree && volumes !== undefined)
-    findings.push(warning('vmid_has_volumes', restoreMessages.vmidHasVolumes({ vmid, volumes }), 'vmid'));
+    findings.push(
+      warning('vmid_has_volumes', restoreMessages.vmidHasVolumes.finding({ vmid, volumes }), 'vmid'),
+    );
   findings.push(...checkResults.flat(), ...spaceFindings(backup, target, facts));
 
   if (skippedKeys.length > 0)
     findings.push(
-      warning('bind_mounts_skipped', restoreMessages.bindMountsSkipped({ keys: skippedKeys.join(', ') })),
+      warning(
+        'bind_mounts_skipped',
+        restoreMessages.bindMountsSkipped.finding({ keys: skippedKeys.join(', ') }),
+      ),
     );
   const keys = config.disks
     .flatMap(({ key, hasData }) => (hasData || bindMountsOf(backup).includes(key) ? [] : [key]))
     .join(', ');
   const notInBackupMessage =
     listEntry.kind === 'qemu' ? restoreMessages.disksNotInBackup : restoreMessages.mountsNotInBackup;
-  if (keys !== '') findings.push(warning('disks_not_in_backup', notInBackupMessage({ keys })));
-  if (isPrivileged(backup)) findings.push(warning('privileged_container', restoreMessages.privileged()));
+  if (keys !== '') findings.push(warning('disks_not_in_backup', notInBackupMessage.finding({ keys })));
+  if (isPrivileged(backup))
+    findings.push(warning('privileged_container', restoreMessages.privileged.finding()));
 
   const original = await findOriginal(probe, backup);
   if (original !== undefined && options.disconnect_network !== true) {
@@ -74,27 +80,38 @@ export async function newGuestFindings(
       findings.push(
         warning(
           'duplicate_address',
-          restoreMessages.duplicateAddress({ addresses, guest: guestLabel(original) }),
+          restoreMessages.duplicateAddress.finding({ addresses, guest: guestLabel(original) }),
         ),
       );
     if (options.keep_mac_addresses === true)
-      findings.push(warning('duplicate_mac', restoreMessages.duplicateMac({ guest: guestLabel(original) })));
+      findings.push(
+        warning('duplicate_mac', restoreMessages.duplicateMac.finding({ guest: guestLabel(original) })),
+      );
     else if (addresses === '' && listEntry.kind === 'qemu')
       findings.push(
-        note('static_address_kept', restoreMessages.staticAddressKept({ guest: guestLabel(original) })),
+        note(
+          'static_address_kept',
+          restoreMessages.staticAddressKept.finding({ guest: guestLabel(original) }),
+        ),
       );
   }
-  if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff()));
-  if (config.values.template === '1') findings.push(note('template', restoreMessages.restoredAsTemplate()));
+  if (config.values.onboot === '1') findings.push(note('onboot_off', restoreMessages.onbootOff.finding()));
+  if (config.values.template === '1')
+    findings.push(note('template', restoreMessages.restoredAsTemplate.finding()));
   return findings;
 }
 
-async function unknownHaFinding(probe: ClusterProbe, vmid: number): Promise<PlanFinding> {
+async function unknownHaFinding(probe: ClusterProbe, vmid: number): Promise<CheckResult> {
   const code = 'ha_unknown';
   const text = restoreMessages.haUnknown({ vmid });
   return (await probe.holdsPrivilege('/', 'Sys.Audit'))
     ? blocked(code, joinSentences(text, guardMessages.retryRead()))
-    : notChecked(probe.api, { code, text, needs: { 'Sys.Audit': '/' } });
+    : notChecked(probe.api, {
+        code,
+        text,
+        finding: checkMessages.haUnchecked.finding(),
+        needs: { 'Sys.Audit': '/' },
+      });
 }
 
 /** Returns the static addresses of a container's interfaces or of a VM's cloud-init settings. */

@@ -1,10 +1,9 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { overwriteTargetRules } from '../guards/guestData/removalRules.ts';
 import { destroyedVolumes } from '../guards/guestData/volumeFindings.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { removalFindings } from '../preflight/diskAccessFindings.ts';
-import { blocked } from '../preflight/findings.ts';
 import type { VolumeFilter } from '../preflight/volumeUse.ts';
 import type { InspectedBackup } from './inspectBackup.ts';
 import { restoreCall } from './restoreCall.ts';
@@ -32,7 +31,7 @@ export interface OverwrittenGuest {
 export async function overwriteFindings(
   check: RestoreCheck,
   guest: OverwrittenGuest,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { backup, target, probe } = check;
   const { vmid } = target;
   const { kind, config } = guest;

@@ -1,3 +1,5 @@
+import type { Finding } from '../../../contract/finding.ts';
+import { about, explain, toGuestSubject } from '../../../contract/findingCatalog.ts';
 import type { BackupList, ListedBackup } from '../../../contract/operate/restore.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../../../contract/operate/testRestore.ts';
 import { isOwnBackup } from '../../../domain/states/backupStates.ts';
@@ -6,6 +8,8 @@ import { findSeries } from '../../collect/backups/seriesIndex.ts';
 import { hasCopySettings } from '../../collect/testCopies/copyMark.ts';
 import { readSeriesIndex } from '../backupOwners/readSeriesIndex.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { checkMessages, effectMessages } from '../findings/findingMessages.ts';
+import { restoredBackupFindings } from '../findings/lossFindings.ts';
 import { ClusterProbe } from '../probe/clusterProbe.ts';
 import { listBackups, usableLocations } from './backupList.ts';
 import { type InspectedBackup, inspectBackup, judgeForGuest } from './inspectBackup.ts';
@@ -58,10 +62,31 @@ export async function planTestRestores(
       throw error;
     });
     tests.push(
-      typeof copy === 'string' ? { vmid, refusal: copy, copy: null } : { vmid, refusal: null, copy },
+      typeof copy === 'string'
+        ? { vmid, refusal: copy, copy: null }
+        : {
+            vmid,
+            refusal: null,
+            copy,
+            ranked_findings: about(
+              toGuestSubject((await context.probe.facts()).guests.get(vmid) ?? { vmid }),
+              testFindings(copy),
+            ),
+          },
     );
   }
   return tests;
+}
+
+function testFindings(copy: PlannedTest['copy']): Finding[] {
+  if (copy === null) return [];
+  const { node, takenAtSeconds, notStartedReason, omissions = [] } = copy;
+  return [
+    effectMessages.testsRestore.finding({ node }),
+    ...restoredBackupFindings(takenAtSeconds),
+    ...(notStartedReason === null ? [] : [explain(checkMessages.testNotStarted.finding(), notStartedReason)]),
+    ...omissions.map((text) => explain(checkMessages.testOmits.finding(), text)),
+  ];
 }
 
 /** Returns the copy to create, or why there can be none. */

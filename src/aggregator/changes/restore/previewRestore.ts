@@ -1,16 +1,17 @@
 import { volumesOf } from '../../../base/guestDisk.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { RestorePreview, RestorePreviewRequest } from '../../../contract/operate/restore.ts';
 import { parseBackupName } from '../../collect/backups/backupListing.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { IntentCluster } from '../clusterAccess.ts';
+import { type CheckResult, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { volumeFindings } from '../guards/guestData/volumeFindings.ts';
 import { guestSize } from '../guest/guestChanges.ts';
-import { warning } from '../preflight/findings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';
 import { readVolumeUse } from '../preflight/volumeUse.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
@@ -34,7 +35,13 @@ import { restoreMessages } from './restoreMessages.ts';
 export async function previewRestore(
   { api, users, key }: IntentCluster,
   request: RestorePreviewRequest,
-): Promise<RestorePreview & { readonly backup: InspectedBackup; readonly shouldKeepMacs: boolean }> {
+): Promise<
+  Omit<RestorePreview, 'findings'> & {
+    readonly findings: CheckResult[];
+    readonly backup: InspectedBackup;
+    readonly shouldKeepMacs: boolean;
+  }
+> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const backupStorage = storageOfVolume(request.backup);
@@ -67,7 +74,7 @@ export async function previewRestore(
     vmid: number,
     storage: string | null,
     macs: MacChoice | null,
-    findings: PlanFinding[],
+    findings: CheckResult[],
   ) => ({
     shouldKeepMacs: macs?.shouldKeep === true,
     backup,
@@ -91,7 +98,12 @@ export async function previewRestore(
     const isUnrelated = (await findOriginal(probe, backup)) === undefined;
     return toPreview(vmid, storage, await chooseOverwriteMacs(backup, vmid, values, probe), [
       ...(isUnrelated
-        ? [warning('unrelated_guest', restoreMessages.unrelatedGuest({ guest: guestLabel(original) }))]
+        ? [
+            warning(
+              'unrelated_guest',
+              restoreMessages.unrelatedGuest.finding({ guest: guestLabel(original) }),
+            ),
+          ]
         : []),
       ...damage,
       ...(await overwriteFindings(check, { kind, config: values })),
@@ -109,7 +121,11 @@ export async function previewRestore(
     request.vmid ?? (await suggestVmid(probe, listEntry.vmid, new Set([...backedUp.keys(), ...lostVmids])));
   const storage = request.storage ?? suggestStorage(backup, measuredFacts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
-  findings.push(...damage.map(({ code, message }) => warning(code, message)));
+  findings.push(
+    ...damage.map(({ code, message }) =>
+      warning(code, explain(checkMessages.damagedBackup.finding(), message)),
+    ),
+  );
   const { memoryBytes } = guestSize(listEntry.kind, config.values);
   if (config.values.template !== '1' && !api.onlyMyGuests)
     findings.push(...memoryFindings(node, memoryBytes, await readUncommittedMemory(probe, node)));

@@ -3,10 +3,10 @@ import { formatBytes } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import { isThinType } from '../../../base/storageCapabilities.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { SavedDisk } from '../../../pve/savedConfig.ts';
 import { allocatedDisks, isUnmappedDevice } from '../../../pve/savedConfig.ts';
-import { blocked, warning } from '../preflight/findings.ts';
+import { asWarning, blocked, type CheckResult, warning } from '../findings/checkResult.ts';
+import { checkMessages } from '../findings/findingMessages.ts';
 import { machineFindings } from '../preflight/machineFindings.ts';
 import { preflightMessages } from '../preflight/preflightMessages.ts';
 import {
@@ -73,15 +73,15 @@ export function spaceFindings(
   { node, storage: chosenStorage }: RestoreTarget,
   facts: ClusterFacts,
   freedBytes: ReadonlyMap<string, number> = new Map(),
-): PlanFinding[] {
+): CheckResult[] {
   const { kind, volume, size_bytes: backupBytes } = backup.listEntry;
   const groups = disksByStorage(backup, chosenStorage);
-  return [...groups].flatMap(([storage, disks]): PlanFinding[] => {
+  return [...groups].flatMap(([storage, disks]): CheckResult[] => {
     const found = diskStorages(facts, node, kind).find((row) => row.storage === storage);
     if (found === undefined)
       return [blocked('storage_unavailable', restoreMessages.storageUnusable({ storage, node }), 'storage')];
     if (found.freeBytes === null)
-      return [warning('storage_space_unknown', restoreMessages.spaceUnknown({ storage }), 'storage')];
+      return [warning('storage_space_unknown', restoreMessages.spaceUnknown.finding({ storage }), 'storage')];
     const freeBytes = found.freeBytes + (freedBytes.get(storage) ?? 0);
     const diskBytes = disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
     // The data is at least as large as its archive. A backup server reports the size of a VM's disks instead.
@@ -93,7 +93,7 @@ export function spaceFindings(
     if (freeBytes < Math.max(1, neededBytes))
       return [blocked('storage_full', restoreMessages.storageFull(space(neededBytes)), 'storage')];
     return freeBytes < diskBytes
-      ? [warning('storage_may_fill', restoreMessages.storageMayFill(space(diskBytes)), 'storage')]
+      ? [warning('storage_may_fill', restoreMessages.storageMayFill.finding(space(diskBytes)), 'storage')]
       : [];
   });
 }
@@ -102,7 +102,7 @@ export function spaceFindings(
 export async function settingFindings(
   { backup, target, probe, users }: RestoreCheck,
   skippedKeys: readonly string[] = [],
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const { listEntry, config } = backup;
   const isRoot = users.length > 0 && users.every((user) => user === 'root@pam');
   const rootOnlyKeys =
@@ -129,19 +129,19 @@ export async function settingFindings(
       ? [
           config.hasIdMap
             ? blocked('root_only', restoreMessages.idMapRootOnly())
-            : warning('raw_options_skipped', restoreMessages.rawOptionsSkipped()),
+            : warning('raw_options_skipped', restoreMessages.rawOptionsSkipped.finding()),
         ]
       : []),
     ...config.disks
       .filter(({ storage, sizeBytes }) => listEntry.kind === 'lxc' && storage !== null && sizeBytes === null)
       .map(({ key }) => blocked('disk_size_unknown', restoreMessages.sizeNotSaved({ key }))),
     // The data can be restored regardless, and the VM migrated afterward.
-    ...(await machineFindings(probe, target.node, config.values.machine)).map(({ code, message }) =>
-      warning(code, message, 'node'),
+    ...(await machineFindings(probe, target.node, config.values.machine)).map((result) =>
+      asWarning(result, checkMessages.mayNotStart.finding()),
     ),
     ...(await missingFileFindings(probe, target.node, config.values)),
     ...[...missingBridges].map((bridge) =>
-      warning('bridge_missing', restoreMessages.bridgeMissing({ bridge, node: target.node }), 'node'),
+      warning('bridge_missing', restoreMessages.bridgeMissing.finding({ bridge, node: target.node }), 'node'),
     ),
   ];
 }
@@ -160,7 +160,7 @@ export async function restorePrivilegeFindings(
   { backup, target, probe }: RestoreCheck,
   { params }: RestoreCall,
   isNewlyPrivileged: boolean,
-): Promise<PlanFinding[]> {
+): Promise<CheckResult[]> {
   const requirement = (privilege: string, path: string, purpose: string): PrivilegeRequirement => ({
     privileges: [privilege],
     paths: [path],

@@ -1,10 +1,10 @@
 import { formatBytes } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { testCopyTag } from '../../../contract/model/guests/testCopy.ts';
 import { copyMark } from '../../collect/testCopies/copyMark.ts';
+import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { guestSize } from '../guest/guestChanges.ts';
-import { blocked, firstBlocker } from '../preflight/findings.ts';
+import { firstBlocker } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { startRefusal } from './copySafety.ts';
 import { readFreeMemory } from './freeMemory.ts';
@@ -23,7 +23,7 @@ const copyOptions = { disconnect_network: true, keep_mac_addresses: false, skip_
 const spaceRisks = ['storage_may_fill', 'storage_space_unknown'];
 
 /** Returns what prevents a test restore, or `null`. Rejects with `HttpFailure`. */
-export async function testRestoreBlocker(check: RestoreCheck): Promise<PlanFinding | null> {
+export async function testRestoreBlocker(check: RestoreCheck): Promise<CheckResult | null> {
   const { backup, target, probe } = check;
   const findings = await newGuestFindings(check, copyOptions, testRestoreCall(backup, target, ''));
   const blocker = firstBlocker(findings);
@@ -70,7 +70,7 @@ export async function memoryBlocker(
   node: string,
   kind: 'qemu' | 'lxc',
   settings: Readonly<Record<string, string>>,
-): Promise<PlanFinding | null> {
+): Promise<CheckResult | null> {
   const freeBytes = await readFreeMemory(probe, node);
   if (freeBytes === null) return blocked('memory_unknown', messages.memoryUnknown({ node }), 'node');
   const neededBytes = guestSize(kind, settings).memoryBytes;

@@ -1,4 +1,5 @@
 import type { Message } from '../../../base/messageCatalog.ts';
+import type { RankedMessage } from '../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { OutageCheck } from '../../../contract/model/nodeOutage.ts';
 import type { NodeUpdates } from '../../../contract/model/updateStatus.ts';
@@ -6,6 +7,7 @@ import type { PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
 import { checkOutage, type OutageInputs } from '../../../ha/prediction/checkOutage.ts';
 import type { OutdatedCephDaemon } from '../../../pve/ceph/cephVersions.ts';
 import type { HaOptions } from '../../../pve/datacenterOptions.ts';
+import { toReleased } from '../findings/checkResult.ts';
 import { guardBoot } from '../guards/duplicates/guardBoot.ts';
 import { guardEffects } from '../guards/guardEffects.ts';
 import { bootWarnings, formatGuests, readBootGuests } from '../guards/nodes/stoppedGuests.ts';
@@ -47,7 +49,7 @@ export interface NodePlan {
   /** The keys of the side effects that the preview shows. */
   readonly accepted: readonly string[];
   readonly blockers: readonly Message[];
-  readonly warnings: readonly Message[];
+  readonly warnings: readonly RankedMessage[];
 }
 
 /**
@@ -75,10 +77,13 @@ export async function planNode(
   const { remainsQuorate, votesAfter, neededVotes } = check.quorum;
   const stopped = guests.filter(({ action }) => action === 'shutdown').map((guest) => ({ ...guest, node }));
   const unstartable = await stopWarnings(liveState.probe, stopped);
-  const unstartableMessages = (losesData: boolean): Message[] =>
+  const unstartableMessages = (losesData: boolean): RankedMessage[] =>
     unstartable
-      .filter((warning) => warning.losesData === losesData)
-      .map(({ text: reason }) => messages.guestCannotRestart.message({ node, reason }));
+      .filter(({ rank }) => (rank === 'loses_data') === losesData)
+      .map((finding) => ({
+        ...messages.guestCannotRestart.message({ node, reason: finding.explanation }),
+        finding,
+      }));
   const fullDisk = updates && explainFullDisk(updates, mode);
   return {
     state,
@@ -89,7 +94,7 @@ export async function planNode(
     ],
     blockers: [
       ...outageBlockers(check, inputs),
-      ...unstartableMessages(true),
+      ...unstartableMessages(true).map(toReleased),
       ...(await guestBlockers(liveState.probe, node, guests)),
       ...(fullDisk === null ? [] : [fullDisk]),
       ...undetermined.map((guest) =>
@@ -103,7 +108,7 @@ export async function planNode(
       ...(stoppedEarly.length === 0
         ? []
         : [
-            messages.stoppedBeforeUpdate.message({
+            messages.stoppedBeforeUpdate.ranked({
               node,
               count: stoppedEarly.length,
               guests: formatGuests(stoppedEarly),
@@ -190,16 +195,16 @@ function countPending({ pending, pendingScope }: NodeUpdates): number | null {
   return pendingScope === 'all' || pending.length > 0 ? pending.length : null;
 }
 
-function updateWarnings(updates: NodeUpdates, { cluster, settings }: PlanInputs): Message[] {
+function updateWarnings(updates: NodeUpdates, { cluster, settings }: PlanInputs): RankedMessage[] {
   const { node, reboot, pendingScope, pending, systemDiskFreeBytes } = updates;
-  const warnings = reboot === 'pinned' ? [messages.kernelPinned.message({ node })] : [];
+  const warnings = reboot === 'pinned' ? [messages.kernelPinned.ranked({ node })] : [];
   if (settings.mode === 'reboot') return warnings;
   const staleLists = explainStaleLists(updates, cluster.clock.now());
   if (staleLists !== null) warnings.push(staleLists);
   else if (pending.length === 0 && pendingScope !== 'unknown')
     warnings.push(
-      (pendingScope === 'all' ? messages.nothingPending : messages.noProxmoxUpdates).message({ node }),
+      (pendingScope === 'all' ? messages.nothingPending : messages.noProxmoxUpdates).ranked({ node }),
     );
-  if (systemDiskFreeBytes === null) warnings.push(messages.systemDiskUnknown.message({ node }));
+  if (systemDiskFreeBytes === null) warnings.push(messages.systemDiskUnknown.ranked({ node }));
   return warnings;
 }

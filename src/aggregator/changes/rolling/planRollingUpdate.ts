@@ -1,5 +1,6 @@
 import type { Message } from '../../../base/messageCatalog.ts';
 import { compareNatural } from '../../../base/text.ts';
+import type { RankedMessage } from '../../../contract/findingCatalog.ts';
 import type { DurationEstimate, PlannedNode } from '../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../contract/rolling/rollingRoutes.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
@@ -34,7 +35,7 @@ export interface PlannedRollingUpdate {
   readonly duration: DurationEstimate | null;
   readonly shutdownPolicy: string | null;
   readonly blockers: Message[];
-  readonly warnings: Message[];
+  readonly warnings: RankedMessage[];
 }
 
 const maintenanceWarnings = [
@@ -95,19 +96,19 @@ export async function planRollingUpdate(
     nodes: nodePlans.map(({ state }) => state),
   };
   const warnings = [
-    ...alarms.map(({ subject, summary }) => messages.existingAlarm.message({ subject, summary })),
+    ...alarms.map(({ subject, summary }) => messages.existingAlarm.ranked({ subject, summary })),
     ...checks.map(({ check, needsOwnDecision }) =>
-      (needsOwnDecision ? messages.unknownCephError : messages.existingCephWarning).message({ check }),
+      (needsOwnDecision ? messages.unknownCephError : messages.existingCephWarning).ranked({ check }),
     ),
-    ...offNodes.map((node) => messages.nodeOff.message({ node })),
+    ...offNodes.map((node) => messages.nodeOff.ranked({ node })),
     ...(cluster.records()?.cluster.ceph?.storages ?? [])
       .filter(({ isExternal }) => isExternal === true)
-      .map(({ name }) => messages.externalCeph.message({ storage: name })),
+      .map(({ name }) => messages.externalCeph.ranked({ storage: name })),
     ...(await planNoout(plan, liveState, isNooutSet(status) === true)),
     ...nodePlans.flatMap((node) => node.warnings),
     ...maintenanceWarnings.flatMap(([reason, format]) => {
       const nodes = nodePlans.flatMap(({ maintenance, state }) => (maintenance === reason ? state.name : []));
-      return nodes.length === 0 ? [] : format.message({ nodes: nodes.join(', ') });
+      return nodes.length === 0 ? [] : format.ranked({ nodes: nodes.join(', ') });
     }),
   ];
   const blockers = [
@@ -125,13 +126,17 @@ export async function planRollingUpdate(
 }
 
 /** Makes the `noout` steps manual if the token cannot set the flag, and returns the warning about the flag. */
-async function planNoout({ nodes }: RollingPlan, { probe }: LiveState, isSet: boolean): Promise<Message[]> {
+async function planNoout(
+  { nodes }: RollingPlan,
+  { probe }: LiveState,
+  isSet: boolean,
+): Promise<RankedMessage[]> {
   if (!nodes.some((node) => hasStep(node, 'set_noout'))) return [];
   const privileges = await probe.privileges();
   const isManual = privileges !== null && !hasPrivilege(privileges, '/', 'Sys.Modify');
   if (isManual) makeNooutManual({ nodes, noout: null });
-  if (isSet) return [messages.nooutSetExternally.message()];
-  return isManual ? [messages.manualNoout.message()] : [];
+  if (isSet) return [messages.nooutSetExternally.ranked()];
+  return isManual ? [messages.manualNoout.ranked()] : [];
 }
 
 /** Returns the failed health checks and missing privileges that prevent a plan from starting now. */

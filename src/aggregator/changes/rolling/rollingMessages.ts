@@ -1,4 +1,13 @@
 import { defineMessages } from '../../../base/messageCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  later,
+  outage,
+  unchecked,
+  uncheckedDetail,
+  weakens,
+} from '../../../contract/findingCatalog.ts';
 
 /** Texts of rolling updates: wait reasons, preview blockers and step results. */
 
@@ -39,7 +48,7 @@ export const gateMessages = defineMessages('rollingGate', {
 });
 
 /** The blockers and warnings of a preview, and the reasons for rejecting a request. */
-export const previewMessages = defineMessages('rollingPreview', {
+export const previewMessages = defineFindings('rollingPreview', {
   whileMoved: 'While {node} is out of service: {consequence}',
   whileSeveralMoved:
     'While {node} is out of service: {consequence} This also affects {count} other {count:guest|guests}.',
@@ -60,37 +69,97 @@ export const previewMessages = defineMessages('rollingPreview', {
   guestTargetUnknown: 'Cannot determine a target node for {guest} on {node}. {reason}',
   forRollingUpdate: 'a rolling update',
 
-  existingAlarm: 'This critical alarm for {subject} is already active and will not pause the run: {summary}',
-  existingCephWarning: 'This Ceph warning is already active and will not pause the run: {check}',
-  unknownCephError:
+  existingAlarm: weakens(
+    'Active alarm',
+    '{summary}',
+    'This critical alarm for {subject} is already active and will not pause the run: {summary}',
+  ),
+  existingCephWarning: weakens(
+    'Ceph warning',
+    '{check}',
+    'This Ceph warning is already active and will not pause the run: {check}',
+  ),
+  unknownCephError: weakens(
+    'Ceph error',
+    '{check}',
     'The run will pause before its first change until you accept this unrecognized Ceph error: {check}',
-  nooutSetExternally: 'The Ceph flag "noout" is already set. The run will leave it set.',
-  manualNoout:
+  ),
+  nooutSetExternally: informs(
+    'Ceph',
+    '"noout" stays set',
+    'The Ceph flag "noout" is already set. The run will leave it set.',
+  ),
+  manualNoout: later(
+    'Manual step',
+    'Set and clear "noout"',
     'The API token lacks Sys.Modify on /, so you will have to set the Ceph flag "noout" in a terminal before the first node, and clear it after the last.',
-  externalCeph: 'Storage {storage} is on an external Ceph cluster, so its health cannot be checked.',
-  nodeOff: '{node} is marked as intentionally off and will be skipped.',
-  maintenanceNeeded:
+  ),
+  externalCeph: unchecked(
+    'External Ceph',
+    '{storage} not checked',
+    'Storage {storage} is on an external Ceph cluster, so its health cannot be checked.',
+  ),
+  nodeOff: informs('Skipped', '{node}', '{node} is marked as intentionally off and will be skipped.'),
+  maintenanceNeeded: later(
+    'Manual step',
+    'Maintenance mode for {nodes}',
     'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, HA would move guests back before the reboot. To avoid these steps, set the HA shutdown policy to "migrate".',
-  maintenanceForRebalancing:
+  ),
+  maintenanceForRebalancing: later(
+    'Manual step',
+    'Maintenance mode for {nodes}',
     'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, automatic rebalancing would move guests onto the drained node.',
-  maintenanceForFailover:
+  ),
+  maintenanceForFailover: later(
+    'Manual step',
+    'Maintenance mode for {nodes}',
     'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, the shutdown policy "failover" would assign stopped guests to other nodes during the boot.',
-  maintenanceForUpdate:
+  ),
+  maintenanceForUpdate: later(
+    'Manual step',
+    'Maintenance mode for {nodes}',
     'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, HA would keep guests on the node during the update.',
-  stoppedBeforeUpdate:
+  ),
+  stoppedBeforeUpdate: outage(
+    'Downtime',
+    '{count} {count:guest is|guests are} down for the whole update of {node}',
     '{guests} will be down for the whole update of {node}, because HA would keep trying to move {count:it|them} in maintenance mode.',
-  refreshFailed:
+  ),
+  refreshFailed: uncheckedDetail(
+    'Updates',
+    'Not checked recently on {node}',
     'The last package list refresh on {node} failed, so updates may be missing. Check its repositories, and the output of "apt update".',
-  refreshOld:
+  ),
+  refreshOld: uncheckedDetail(
+    'Updates',
+    'Not checked recently on {node}',
     'Proxmox last refreshed the package lists on {node} {days} days ago, so updates may be missing. Check the output of "apt update".',
-  refreshUnknown:
+  ),
+  refreshUnknown: uncheckedDetail(
+    'Updates',
+    'Not checked recently on {node}',
     'No package list refresh was found for {node}, so updates may be missing. Check the output of "apt update".',
-  systemDiskUnknown:
+  ),
+  systemDiskUnknown: unchecked(
+    'System disk',
+    'Free space not checked on {node}',
     'The free space on the system disk of {node} is unknown. Check it before you install the updates.',
-  noProxmoxUpdates:
+  ),
+  noProxmoxUpdates: informs(
+    'Updates',
+    'None from Proxmox on {node}',
     'No Proxmox updates are pending on {node}. It is included because checking its other packages requires Sys.Modify.',
-  nothingPending: 'No updates are pending on {node} as of its last package list refresh.',
-  kernelPinned: '{node} appears to have a pinned kernel, so a reboot will not activate the newest one.',
+  ),
+  nothingPending: informs(
+    'Updates',
+    'None on {node}',
+    'No updates are pending on {node} as of its last package list refresh.',
+  ),
+  kernelPinned: informs(
+    'Kernel',
+    'Pinned on {node}',
+    '{node} appears to have a pinned kernel, so a reboot will not activate the newest one.',
+  ),
 
   previewExpired: 'The preview has expired or belongs to another cluster. Request a new preview.',
   blocked: 'The rolling update cannot start. {reasons}',

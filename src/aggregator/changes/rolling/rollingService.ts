@@ -3,6 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
 import { permissionParams } from '../../../contract/access/permissionMessages.ts';
 import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { worstFirst } from '../../../contract/finding.ts';
 import type { RollingPreview } from '../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest, RollingStartRequest } from '../../../contract/rolling/rollingRoutes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
@@ -11,6 +12,7 @@ import { requirePermission } from '../approvals/requestGuards.ts';
 import { ChangeRejectedError } from '../changeRejectedError.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import { clusterUnreadable } from '../clusterUnreadable.ts';
+import { toReleased } from '../findings/checkResult.ts';
 import type { IntentActor } from '../intentActor.ts';
 import type { IntentService } from '../intentService.ts';
 import { requireWrites, writeBlocker } from '../intentSettings.ts';
@@ -21,6 +23,7 @@ import { moveWarnings } from './moveConsequences.ts';
 import { isOrphaned } from './orphanedRuns.ts';
 import { findStartBlockers, planRollingUpdate } from './planRollingUpdate.ts';
 import { applyControl, type RollingControl } from './rollingControl.ts';
+import { rollingFindings } from './rollingFindings.ts';
 import { previewMessages as messages, rollingMessages } from './rollingMessages.ts';
 import { RollingScheduler, type RollingSchedulerOptions } from './rollingScheduler.ts';
 import { parseRunState, type RollingPlan, type RollingRunState } from './rollingState.ts';
@@ -29,7 +32,7 @@ import { rollingPermissions } from './stepContext.ts';
 /** Previews, starts and controls rolling updates. Its methods reject with {@link ChangeRejectedError}. */
 
 export interface RollingServiceOptions extends RollingSchedulerOptions {
-  readonly intent: RollingSchedulerOptions['intent'] & Pick<IntentService, 'onDidChangeRun' | 'preview'>;
+  readonly intent: RollingSchedulerOptions['intent'] & Pick<IntentService, 'onDidChangeRun' | 'predict'>;
 }
 
 /** A stored preview. */
@@ -71,7 +74,7 @@ export class RollingService {
       cluster,
       planRollingUpdate(cluster, request),
     );
-    warnings.push(...(await moveWarnings(nodes, (proposal) => intent.preview(cluster, proposal))));
+    const moves = await moveWarnings(nodes, (proposal) => intent.predict(cluster, proposal));
     const active = await this.#findActive(cluster);
     const readOnly = writeBlocker(await intent.settings(), cluster);
     const blockers = [
@@ -107,7 +110,12 @@ export class RollingService {
       estimated_seconds: planned.duration,
       can_start: blockers.length === 0,
       blockers,
-      warnings,
+      warnings: [...warnings.map(toReleased), ...moves.warnings],
+      ranked_findings: worstFirst([
+        ...rollingFindings(nodes),
+        ...warnings.map(({ finding }) => finding),
+        ...moves.findings,
+      ]),
       shutdown_vmids: shutdownVmids(plan),
       active_run_uuid: active?.cluster === cluster.key ? active.run_uuid : null,
     };

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../../base/format.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
 import { dayMs, mib } from '../../../base/units.ts';
+import type { RankedMessage } from '../../../contract/findingCatalog.ts';
 import type { NodeUpdates } from '../../../contract/model/updateStatus.ts';
 import { gateMessages, previewMessages } from './rollingMessages.ts';
 
@@ -31,11 +32,11 @@ export function explainFullDisk(
 export function explainStaleLists(
   { node, hasRefreshFailed, refreshedAtMs }: NodeUpdates,
   nowMs: number,
-): Message | null {
-  if (hasRefreshFailed === true) return previewMessages.refreshFailed.message({ node });
-  if (refreshedAtMs === null) return previewMessages.refreshUnknown.message({ node });
+): RankedMessage | null {
+  if (hasRefreshFailed === true) return previewMessages.refreshFailed.ranked({ node });
+  if (refreshedAtMs === null) return previewMessages.refreshUnknown.ranked({ node });
   const days = Math.floor((nowMs - refreshedAtMs) / dayMs);
-  return days < maxRefreshAgeDays ? null : previewMessages.refreshOld.message({ node, days });
+  return days < maxRefreshAgeDays ? null : previewMessages.refreshOld.ranked({ node, days });
 }
 
 /** Returns whether a reboot is known not to activate a newer kernel. */

@@ -1,7 +1,13 @@
-import { defineMessages } from '../../../base/messageCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  losesData,
+  uncheckedDetail,
+  weakens,
+} from '../../../contract/findingCatalog.ts';
 
 /** Rejections, warnings and results for the changes that the NetBox plugin sends. */
-export const branchChangeMessages = defineMessages('branchChange', {
+export const branchChangeMessages = defineFindings('branchChange', {
   clusterUnknown:
     '{vm} is not in a NetBox cluster that is linked to a Proxmox endpoint. Assign it to a linked cluster, or run Full Update to link the cluster.',
   clusterConflict:
@@ -46,7 +52,7 @@ export const branchChangeMessages = defineMessages('branchChange', {
     'Disk "{disk}" of {vm} does not match a disk in Proxmox. Rename it to match its name in Proxmox, such as {example}.',
   noFreeVmid: "No free VMID was found in {cluster}. Enter one in the VM's sync state.",
 
-  disksNotCompared: '{cause} The virtual disks were not compared.',
+  disksNotCompared: uncheckedDetail('Disks', 'Not checked', '{cause} The virtual disks were not compared.'),
   cloneInterfaces:
     'A clone keeps the network interfaces of its template. The VLANs, bridges and MAC addresses in NetBox are not applied.',
   noInterfaces: 'The guest will have no network interfaces because none are defined in NetBox.',
@@ -67,23 +73,47 @@ export const branchChangeMessages = defineMessages('branchChange', {
   noGateway: 'The container will have no gateway, because NetBox does not store one. Set it in Proxmox.',
   cloneCpus:
     'The clone will have {actual} vCPUs instead of {desired}, because it inherits the sockets and vcpus options of its template.',
-  metadataNotWritten: 'The metadata block in the notes will not be updated.',
-  authorUnknown:
+  metadataNotWritten: informs(
+    'Notes',
+    'The metadata block stays',
+    'The metadata block in the notes will not be updated.',
+  ),
+  authorUnknown: uncheckedDetail(
+    'Author',
+    'Not checked',
     "NetBox does not reveal who deleted the VM, so the branch's owner counts as a requester. Allow the NetBox token to view object changes.",
+  ),
   unsupportedChange:
     'The NetBox plugin can only create, update and delete guests. Use an intent document for other changes.',
   statusNotApplied: 'The guest will not be started or stopped to match its status in NetBox.',
-  tagsNotRemoved: 'No tags will be removed, because the changes of the branch are unknown.',
-  notesKept:
+  tagsNotRemoved: informs(
+    'Tags',
+    'None will be removed',
+    'No tags will be removed, because the changes of the branch are unknown.',
+  ),
+  notesKept: informs(
+    'Notes',
+    'Kept below the new description',
     "The notes in Proxmox do not start with NetBox's previous description. They are kept below the new description.",
-  valueOverwritten:
+  ),
+  valueOverwritten: weakens(
+    'Changed in Proxmox',
+    '{field} {actual} will be overwritten',
     'Proxmox has {field} {actual}, but the branch started from {expected}. The value from the branch replaces it.',
-  netboxDataDeleted:
+  ),
+  netboxDataDeleted: losesData(
+    'NetBox',
+    'Its NetBox data will be deleted before any approval',
     'The merge deletes the VM from NetBox before any approval. Data that only NetBox has, such as its tenant and comments, will not return if the request is rejected.',
+  ),
   notMigrated: 'The guest will not be migrated.',
 
   guestInCluster: '{guest} in {cluster}',
-  alreadyDeleted: '{guest} was not found in Proxmox, so no deletion will be requested.',
+  alreadyDeleted: informs(
+    'Guest',
+    'Already deleted',
+    '{guest} was not found in Proxmox, so no deletion will be requested.',
+  ),
   noChange: 'Nothing will change.',
   changeSummary: 'Sets {changes}.',
   notes: 'the notes',

@@ -1,25 +1,27 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
+import { worstFirst } from '../../../contract/finding.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding, PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
+import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import type { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import { changeServiceMessages } from '../../changes/changeServiceMessages.ts';
-import { mostSevere, warning } from '../../changes/preflight/findings.ts';
+import { type CheckResult, findingsIn, toReleased, warning } from '../../changes/findings/checkResult.ts';
+import { mostSevere } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { getDiffName, getDiffVmid } from './matchVm.ts';
 
 /** Combines the plans and runs of several clusters into one reply to the NetBox plugin. */
 
 /** Returns the verdict for a change that was rejected before planning. */
-export function rejectedVerdict(diff: IntentDiff, index: number, finding: PlanFinding): PlanVerdict {
+export function rejectedVerdict(diff: IntentDiff, index: number, finding: CheckResult): PlanVerdict {
   return {
     ...commonFields(diff, index),
     vmid: getDiffVmid(diff),
     verdict: finding.verdict,
     reason: finding.code,
     message: finding.message,
-    findings: [finding],
+    findings: [toReleased(finding)],
     changes: [],
     ha: [],
     no_change: false,
@@ -33,21 +35,22 @@ export function rejectedVerdict(diff: IntentDiff, index: number, finding: PlanFi
 export function verdictForPlugin(
   planned: PlanVerdict,
   cluster: string,
-  warnings: readonly PlanFinding[],
+  warnings: readonly CheckResult[],
 ): PlanVerdict {
   const label = guestLabel({ ...planned, vmid: planned.vmid ?? '?' });
   const guest = branchChangeMessages.guestInCluster({ guest: label, cluster });
   if (planned.op === 'delete' && planned.reason === 'guest_missing') {
-    const message = branchChangeMessages.alreadyDeleted({ guest });
+    const finding = branchChangeMessages.alreadyDeleted.finding({ guest });
     return {
       ...planned,
       verdict: 'warning',
-      message,
-      findings: [warning('guest_missing', message)],
+      message: finding.explanation,
+      findings: [toReleased(warning('guest_missing', finding))],
+      ranked_findings: [finding],
       no_change: true,
     };
   }
-  const findings = [...planned.findings, ...warnings];
+  const findings = [...planned.findings, ...warnings.map(toReleased)];
   const worst = mostSevere(findings);
   const changes = planned.changes
     .filter(({ key, before, after }) => planned.op !== 'delete' && key !== 'vmid' && Boolean(before || after))
@@ -81,6 +84,7 @@ export function verdictForPlugin(
     reason: worst?.code ?? planned.reason,
     message: `${guest}: ${[...new Set(sentences)].join(' ')}`,
     findings,
+    ranked_findings: worstFirst([...(planned.ranked_findings ?? []), ...findingsIn(warnings)]),
   };
 }
 

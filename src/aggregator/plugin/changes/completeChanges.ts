@@ -1,10 +1,11 @@
+import { explain } from '../../../contract/findingCatalog.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { splitNotes } from '../../../netbox/desired/notes.ts';
 import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { type CheckResult, warning } from '../../changes/findings/checkResult.ts';
+import { checkMessages } from '../../changes/findings/findingMessages.ts';
 import { normalizeNetBoxDiff } from '../../changes/normalizeNetBoxDiff.ts';
-import { warning } from '../../changes/preflight/findings.ts';
 import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { completeCreation } from './completeCreation.ts';
@@ -30,7 +31,7 @@ import { readVmParts, type VmParts } from './vmParts.ts';
 export interface CompletedChange {
   readonly diff: IntentDiff;
   /** Warnings about values that will be lost, overwritten or not applied. */
-  readonly warnings: readonly PlanFinding[];
+  readonly warnings: readonly CheckResult[];
 }
 
 /**
@@ -75,16 +76,16 @@ async function complete(
   if (diff.op === 'delete')
     return {
       diff: { ...baseDiff, payload: { vmid: vmidOf(vm) } },
-      warnings: [warning('netbox_data_deleted', branchChangeMessages.netboxDataDeleted())],
+      warnings: [warning('netbox_data_deleted', branchChangeMessages.netboxDataDeleted.finding())],
     };
   const parts = await loadVmParts(source);
   // The plugin builds every update payload in the QEMU format, even for a container.
   const provided = withoutUnset(
     diff.payload ?? payloadFor(vm, parts.intent, diff.op === 'create' ? kind : 'qemu'),
   );
-  const unapplied = (payload: Payload): PlanFinding[] =>
+  const unapplied = (payload: Payload): CheckResult[] =>
     describeUnappliedFields(changes, { vm, parts, payload, isNew: diff.op === 'create' }).map((text) =>
-      warning('not_applied', text),
+      warning('not_applied', explain(checkMessages.notApplied.finding(), text)),
     );
   if (diff.op === 'create') {
     const template =
@@ -99,7 +100,10 @@ async function complete(
       (await reserveVmid(cluster, reserved, await resolver.netbox()));
     return {
       diff: normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset(payload) }),
-      warnings: [...warnings.map((text) => warning('not_applied', text)), ...unapplied(payload)],
+      warnings: [
+        ...warnings.map((text) => warning('not_applied', explain(checkMessages.notApplied.finding(), text))),
+        ...unapplied(payload),
+      ],
     };
   }
   const vmid = vmidOf(vm) ?? 0;
@@ -127,12 +131,13 @@ async function completeWithoutNetBox(
     warnings:
       diff.op === 'delete' || diskSize != null
         ? []
-        : [warning('not_applied', branchChangeMessages.disksNotCompared({ cause }))],
+        : [warning('not_applied', branchChangeMessages.disksNotCompared.finding({ cause }))],
   };
   if (diff.op !== 'update' || !resolver.hasNetBox) return change;
   const live = (await resolver.liveGuest(cluster, getDiffVmid(diff) ?? 0))?.values ?? {};
   const added = tagNamesSchema.parse(tags).map((name) => ({ name }));
-  if (tags != null) change.warnings.push(warning('not_applied', branchChangeMessages.tagsNotRemoved()));
+  if (tags != null)
+    change.warnings.push(warning('not_applied', branchChangeMessages.tagsNotRemoved.finding()));
   return withTagsAndNotes(change, { added, removed: [] }, descriptionChange(description, null), live);
 }
 

@@ -1,13 +1,14 @@
 import { isDiskKey } from '../../../base/deviceKeys.ts';
 import { parseDisk, parseDisks, sizeGibOf } from '../../../base/guestDisk.ts';
 import { isRecord } from '../../../base/parseJson.ts';
+import { explain } from '../../../contract/findingCatalog.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { type CheckResult, warning } from '../../changes/findings/checkResult.ts';
+import { checkMessages } from '../../changes/findings/findingMessages.ts';
 import { configuredCpus } from '../../changes/guest/netBoxFields.ts';
 import { mbToGib } from '../../changes/normalizeNetBoxDiff.ts';
-import { warning } from '../../changes/preflight/findings.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
 import { type NetBoxVm, startsOnBoot } from './netboxVms.ts';
@@ -43,7 +44,7 @@ const payloadFields = {
 export function completeUpdate(
   provided: Readonly<Payload>,
   context: UpdateContext,
-): { readonly payload: Payload; readonly warnings: readonly PlanFinding[] } {
+): { readonly payload: Payload; readonly warnings: readonly CheckResult[] } {
   const { vm, kind, parts, changes } = context;
   // The target node is where the guest was created. It may have migrated since.
   const { node: _node, ...payload }: Payload = provided;
@@ -62,7 +63,9 @@ export function completeUpdate(
     payload,
     warnings: [
       ...overwrittenValues(context, changes),
-      ...unappliedChanges(context, changes).map((text) => warning('not_applied', text)),
+      ...unappliedChanges(context, changes).map((text) =>
+        warning('not_applied', explain(checkMessages.notApplied.finding(), text)),
+      ),
     ],
   };
 }
@@ -79,7 +82,7 @@ function changedCloudInit(settings: unknown, vm: NetBoxVm, changes: BranchChange
 }
 
 /** Warns about each value that both the branch and a user in Proxmox have changed. */
-function overwrittenValues({ vm, kind, live }: UpdateContext, changes: BranchChanges): PlanFinding[] {
+function overwrittenValues({ vm, kind, live }: UpdateContext, changes: BranchChanges): CheckResult[] {
   const { before, after } = changes.vmVersions(vm.id);
   const liveValues = {
     vcpus: configuredCpus(kind, live),
@@ -91,7 +94,10 @@ function overwrittenValues({ vm, kind, live }: UpdateContext, changes: BranchCha
     const desired = Number(after[field]);
     return !actual || !expected || !desired || new Set([actual, expected, desired]).size < 3
       ? []
-      : warning('changed_in_proxmox', branchChangeMessages.valueOverwritten({ field, actual, expected }));
+      : warning(
+          'changed_in_proxmox',
+          branchChangeMessages.valueOverwritten.finding({ field, actual, expected }),
+        );
   });
 }
 

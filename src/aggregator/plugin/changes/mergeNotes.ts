@@ -1,5 +1,4 @@
 import { redactFreeText } from '../../../base/redactFreeText.ts';
-import type { PlanFinding } from '../../../contract/intent/plan.ts';
 import type { Scalar } from '../../../netbox/desired/desired.ts';
 import {
   isPlaceholderDescription,
@@ -8,7 +7,7 @@ import {
   splitNotes,
 } from '../../../netbox/desired/notes.ts';
 import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
-import { warning } from '../../changes/preflight/findings.ts';
+import { type CheckResult, warning } from '../../changes/findings/checkResult.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 
 /** Applies a NetBox description to a guest's notes without losing text that was written in Proxmox. */
@@ -29,7 +28,7 @@ export interface DescriptionChange {
 export function mergeNotes(
   { text, metadata, previous }: DescriptionChange,
   liveNotes: string,
-): { readonly fields: { notes_title?: string; description?: string }; readonly warnings: PlanFinding[] } {
+): { readonly fields: { notes_title?: string; description?: string }; readonly warnings: CheckResult[] } {
   const live = splitNotes(liveNotes);
   // The title in NetBox is redacted, unless an earlier release synced it.
   const titles = [liveNotes, redactFreeText(liveNotes)].map((notes) => fingerprintOf(notesOf(notes).title));
@@ -41,7 +40,9 @@ export function mergeNotes(
     const isBlockChanged = metadata !== null && metadata !== live.metadata;
     return {
       fields: { notes_title: text },
-      warnings: isBlockChanged ? [warning('not_applied', branchChangeMessages.metadataNotWritten())] : [],
+      warnings: isBlockChanged
+        ? [warning('not_applied', branchChangeMessages.metadataNotWritten.finding())]
+        : [],
     };
   }
   const block = metadata ?? live.metadata;
@@ -52,6 +53,6 @@ export function mergeNotes(
     fields: {
       description: block === null ? body : `${body}\n\n\`\`\`netbox-metadata\n${block}\n\`\`\``.trimStart(),
     },
-    warnings: keepsFirstLine ? [warning('changed_in_proxmox', branchChangeMessages.notesKept())] : [],
+    warnings: keepsFirstLine ? [warning('changed_in_proxmox', branchChangeMessages.notesKept.finding())] : [],
   };
 }

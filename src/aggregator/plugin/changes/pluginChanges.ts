@@ -10,10 +10,10 @@ import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/
 import { isPersonalKey } from '../../changes/approvals/keyTrust.ts';
 import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/clusterAccess.ts';
+import { blocked, warning } from '../../changes/findings/checkResult.ts';
 import { type IntentActor, onBehalfOf } from '../../changes/intentActor.ts';
 import type { IntentService } from '../../changes/intentService.ts';
 import { diffsHash } from '../../changes/plan/planHash.ts';
-import { blocked, warning } from '../../changes/preflight/findings.ts';
 import { toWireRun } from '../../changes/runs/runView.ts';
 import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import { isSameActor } from '../../store/accounts/actorNames.ts';
@@ -107,7 +107,7 @@ export class PluginChanges implements Disposable {
             // Only the branch's own change log is certain to name the author, and it cannot be read after the merge.
             const authors = await readDeletionAuthors(source.client, source.vm.id);
             if (authors.length === 0)
-              findings.push(warning('author_unknown', branchChangeMessages.authorUnknown()));
+              findings.push(warning('author_unknown', branchChangeMessages.authorUnknown.finding()));
             const { name } = source.vm;
             deletions.push({
               name,

@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { worstFirst } from '../../../contract/finding.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import type { PlanReply } from '../../../contract/intent/plan.ts';
@@ -206,8 +207,9 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const cluster = clusterOf(params, request);
       const snapshot = await options.readSnapshot(cluster.key, params.node);
       const plan = await intent.operate.drainPlan(cluster, params.node, snapshot);
-      const { consequences } = await intent.preview(cluster, drainProposal(plan, params.node, snapshot));
-      return { ...plan, consequences };
+      const moves = await intent.preview(cluster, drainProposal(plan, params.node, snapshot));
+      const findings = [...(plan.ranked_findings ?? []), ...(moves.ranked_findings ?? [])];
+      return { ...plan, consequences: moves.consequences, ranked_findings: worstFirst(findings) };
     }),
   );
 }

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
+import { type ExplainedFinding, explanationsOf } from '../../../contract/findingCatalog.ts';
 import { operationRoutes, toWireStep } from '../../../contract/operate/operationRoutes.ts';
 import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
@@ -11,7 +12,7 @@ import {
 } from '../../../domain/queries/checkNodeStop.ts';
 import { dataStatus } from '../../../domain/queries/fleetQueries.ts';
 import { knownNodeNames, queryGuests } from '../../../domain/queries/guestQueries.ts';
-import { reportedStopWarnings, type StopWarning } from '../../../ha/localResources/stopWarning.ts';
+import { reportedStopWarnings } from '../../../ha/localResources/stopWarning.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
@@ -92,7 +93,10 @@ export function registerNodeMaintenanceRoutes(
   };
 
   /** Uses what the alarms report if the cluster cannot be read now. */
-  const readStopWarnings = async ({ cluster, node }: Target, entry: ClusterEntry): Promise<StopWarning[]> => {
+  const readStopWarnings = async (
+    { cluster, node }: Target,
+    entry: ClusterEntry,
+  ): Promise<ExplainedFinding[]> => {
     const api = options.clusters.find(({ key }) => key === cluster)?.api;
     const { model } = alarms;
     const guests = [...model.index(entry.id).guestsOn(node)].flatMap((id) => model.guest(id) ?? []);
@@ -112,8 +116,12 @@ export function registerNodeMaintenanceRoutes(
       query.ignoreGuests === 'true' ? [] : readGuestConcerns(params, request),
       readStopWarnings(params, entry),
     ]);
-    const losses = stopWarnings.flatMap(({ text, losesData }) => (losesData ? { certain: true, text } : []));
-    const warnings = stopWarnings.flatMap(({ text, losesData }) => (losesData ? [] : text));
+    const losses = stopWarnings.flatMap(({ explanation: text, rank }) =>
+      rank === 'loses_data' ? { certain: true, text } : [],
+    );
+    const warnings = stopWarnings.flatMap(({ explanation, rank }) =>
+      rank === 'loses_data' ? [] : explanation,
+    );
     return { ...judgeNodeStop([...losses, ...risks, ...guests]), ...(warnings.length > 0 && { warnings }) };
   });
 
@@ -132,13 +140,14 @@ export function registerNodeMaintenanceRoutes(
     translateErrors(async ({ params, query }, request) => {
       await loadCluster(params);
       const cluster = resolveCluster(intent, params, request);
-      const unchecked = new Set<string>();
+      const unchecked: ExplainedFinding[] = [];
       const probe = new ClusterProbe({ ...cluster.api, unchecked, forRoot: { unchecked } });
       const guard = query.action === 'disable' ? guardReturns : guardDepartures;
       const refusal = await mapReadErrors(cluster, guard(probe, params.node));
       return {
         refusal: refusal && { code: refusal.code, message: refusal.message },
-        warnings: [...unchecked],
+        warnings: explanationsOf(unchecked),
+        ranked_findings: unchecked,
       };
     }),
   );

@@ -25,7 +25,7 @@ export function registerRootCommandRoutes(
       const cluster = resolveCluster(lookup, body, request);
       const planned = await mapReadErrors(
         cluster,
-        planRootCommand(cluster, body.steps, clock, intent?.preview.bind(intent)),
+        planRootCommand(cluster, body.steps, clock, intent?.predict.bind(intent)),
       );
       attempts?.recordRootChecks(cluster.key, body.steps, planned.results);
       return planned;

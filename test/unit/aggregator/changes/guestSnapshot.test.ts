@@ -9,7 +9,7 @@ const resourceRemoved: HaConsequence = {
   subject: 'resource',
   id: 'vm:105',
   effect: 'removed',
-  ...haMessageFields(preflightMessages.haResourceRemoved.message({ sid: 'vm:105' })),
+  ...haMessageFields(preflightMessages.haResourceRemoved.ranked({ sid: 'vm:105' })),
 };
 
 function ruleReduced(remaining: number): HaConsequence {
@@ -18,7 +18,7 @@ function ruleReduced(remaining: number): HaConsequence {
     id: 'web',
     effect: 'changed',
     ...haMessageFields(
-      preflightMessages.ruleReduced.message({ rule: 'web', remaining, total: remaining + 1 }),
+      preflightMessages.ruleReduced.ranked({ rule: 'web', remaining, total: remaining + 1 }),
     ),
   };
 }
@@ -85,7 +85,7 @@ describe('comparison of the HA consequences in an approval request with the curr
       subject: 'rule',
       id: 'web',
       effect: 'removed',
-      ...haMessageFields(format.message({ rule: 'web' })),
+      ...haMessageFields(format.ranked({ rule: 'web' })),
     });
     assertChanged(
       emptyRule(preflightMessages.emptyRuleDeleted),

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../../base/messageCatalog.ts';
+import { defineFindings, informs, outage, weakens } from '../../../../contract/findingCatalog.ts';
 
 /** Blockers, side effects and results of deletions and rollbacks. */
-export const approvedActionMessages = defineMessages('approvedAction', {
+export const approvedActionMessages = defineFindings('approvedAction', {
   deletion: 'deletion',
   rollback: 'rollback',
   notDeleted: 'The guest was not deleted.',
@@ -47,14 +47,29 @@ export const approvedActionMessages = defineMessages('approvedAction', {
     'Proxmox reported: {error}. Some disks of {guest} on {node} were deleted ({deleted}). The others ({remaining}) and its configuration remain. Remove the guest in Proxmox.',
 
   dataLost: 'All data written to the disks since the snapshot will be lost.',
-  runningWillRestart: 'The running guest will be powered off without a clean shutdown, then started again.',
-  runningWillResume:
+  runningWillRestart: outage(
+    'Downtime',
+    'Powered off without a shutdown, then started',
+    'The running guest will be powered off without a clean shutdown, then started again.',
+  ),
+  runningWillResume: outage(
+    'Downtime',
+    'Powered off, then resumed from the snapshot',
     'The running guest will be powered off without a clean shutdown, then resumed from the memory state saved in the snapshot.',
-  stoppedWillResume: 'The guest is not running. It will resume from the memory state saved in the snapshot.',
-  stoppedWillStayOff: 'The guest is not running and will stay off.',
+  ),
+  stoppedWillResume: weakens(
+    'Power',
+    'Will resume from the saved memory',
+    'The guest is not running. It will resume from the memory state saved in the snapshot.',
+  ),
+  stoppedWillStayOff: informs('Power', 'Stays off', 'The guest is not running and will stay off.'),
   settingChanges: '{key} will change from {current} to {restored}.',
   settingRestored: '{key} will be set to {restored}.',
-  diskDetached: '{key} ({current}) was added after the snapshot and will become an unused disk.',
+  diskDetached: weakens(
+    'Disk',
+    '{key} will be detached',
+    '{key} ({current}) was added after the snapshot and will become an unused disk.',
+  ),
   settingRemoved: '{key} ({current}) will be removed.',
   rolledBack: 'The guest was rolled back.',
   rollbackIncomplete: 'The rollback is still running or stopped partway.',

@@ -5,6 +5,9 @@ import { taskAddress } from '../../../../pve/upid.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { findingsIn } from '../../findings/checkResult.ts';
+import { lossMessages } from '../../findings/findingMessages.ts';
+import { deletionLoss } from '../../findings/lossFindings.ts';
 import { deletionRequestRules, deletionRules } from '../../guards/guestData/removalRules.ts';
 import { destroyedVolumes } from '../../guards/guestData/volumeFindings.ts';
 import { findDeletableReplicas } from '../../guards/replicas/deletableReplicas.ts';
@@ -49,6 +52,12 @@ export const destroyGuest: GuardedAction = {
     const refusal = await firstRefusal(deletionRules, { ...subject, config, status, probe });
     return refusal ?? findNewRisk(probe, subject);
   },
+
+  mainEffects: (_subject, { snapshot, status, haEffects }) => [
+    deletionLoss(snapshot.config),
+    ...(status === 'stopped' ? [] : [lossMessages.stillRunning.finding()]),
+    ...findingsIn(haEffects),
+  ],
 
   predict: async ({ vmid, target }) => ({
     effects: [],

@@ -1,4 +1,6 @@
 import type { Clock } from '../../../../base/clock.ts';
+import type { Finding } from '../../../../contract/finding.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type {
   RequestAction,
@@ -10,6 +12,7 @@ import type { ApprovalRequestRecord } from '../../../store/repositories/approval
 import { deriveOutcome } from '../../changeResult.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import type { Proposal } from '../../consequences/proposal.ts';
+import { type CheckResult, findingsIn } from '../../findings/checkResult.ts';
 import type { VolumeFilter } from '../../preflight/volumeUse.ts';
 import type { TaskJob } from '../../tasks/taskJob.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
@@ -21,6 +24,26 @@ import { approvedActionMessages } from './approvedActionMessages.ts';
 export interface ApprovalBlocker {
   readonly code: string;
   readonly message: string;
+}
+
+/** A finding or a refusal, with the subject and the ID under which released replies list its message. */
+export type ActionEffect = SideEffect & {
+  /** Absent for a refusal, and if `mainEffects` says the same. */
+  readonly finding?: Finding | undefined;
+};
+
+/** Lists a finding as an effect. */
+export function toEffect(
+  subject: SideEffect['subject'],
+  id: string | null,
+  finding: ExplainedFinding,
+): ActionEffect {
+  return { subject, id, message: finding.explanation, finding };
+}
+
+/** Lists the result of a check as an effect on the guest's state. */
+export function toStateEffect(result: CheckResult): ActionEffect {
+  return { subject: 'state', id: result.code, message: result.message, finding: findingsIn([result])[0] };
 }
 
 /** What is known about a failed call before the guest is inspected. */
@@ -80,12 +103,14 @@ export interface GuardedAction {
   ): Promise<ApprovalBlocker | null>;
   /** Returns what prevents executing the action now. */
   blocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
+  /** Returns what the action is meant to destroy, with the worst first. It reads nothing, so a preview always has it. */
+  mainEffects(record: ActionSubject, live: LiveGuest): Finding[];
   /** Returns the effects on the guest, and the change to preview for the cluster; `null` when they cannot be read. */
   predict(
     record: ActionSubject,
     live: LiveGuest,
     cluster: IntentCluster,
-  ): Promise<{ readonly effects: SideEffect[]; readonly proposal: Proposal } | null>;
+  ): Promise<{ readonly effects: ActionEffect[]; readonly proposal: Proposal } | null>;
   /** Sends the call and returns the task's UPID. Rejects with `HttpFailure`. */
   send(record: ApprovalRequestRecord, live: LiveGuest, cluster: IntentCluster): Promise<unknown>;
   /** Returns the result after a successful task; `null` while it is not yet known. */

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { RequestBackup } from '../../../../contract/intent/approvalRequest.ts';
-import type { PlanFinding } from '../../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { verificationTimeOf } from '../../../collect/backups/judgeBackups.ts';
@@ -10,6 +9,9 @@ import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import { restoredGuest } from '../../consequences/restoredGuest.ts';
+import { blocked, type CheckResult } from '../../findings/checkResult.ts';
+import { lossMessages } from '../../findings/findingMessages.ts';
+import { lossSince } from '../../findings/lossFindings.ts';
 import { effectsOfSettings } from '../../guards/duplicates/runRules.ts';
 import { guardEffects } from '../../guards/guardEffects.ts';
 import { overwriteRules } from '../../guards/guestData/removalRules.ts';
@@ -17,7 +19,7 @@ import { destroyedVolumes } from '../../guards/guestData/volumeFindings.ts';
 import { firstRefusal } from '../../guards/rules.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { sendOverwrite } from '../../irreversible/sendOverwrite.ts';
-import { blocked, firstBlocker } from '../../preflight/findings.ts';
+import { firstBlocker } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { chooseOverwriteMacs } from '../../restore/chooseMacs.ts';
@@ -34,7 +36,13 @@ import { approvalRequestMessages } from '../approvalRequestMessages.ts';
 import { approvedStateOf } from '../approvedState.ts';
 import { approvalFingerprint, type LiveGuest } from '../guestSnapshot.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
-import { type ActionResult, type ActionSubject, type GuardedAction, unknownResult } from './guardedAction.ts';
+import {
+  type ActionResult,
+  type ActionSubject,
+  type GuardedAction,
+  toStateEffect,
+  unknownResult,
+} from './guardedAction.ts';
 import { overwriteLosses } from './overwriteLosses.ts';
 import { overwriteMessages } from './overwriteMessages.ts';
 
@@ -56,7 +64,7 @@ async function inspect(
   { vmid, node, kind, target: requested }: ActionSubject,
   live: LiveGuest,
   { api, users }: IntentCluster,
-): Promise<{ readonly backup: InspectedBackup | null; readonly findings: PlanFinding[] }> {
+): Promise<{ readonly backup: InspectedBackup | null; readonly findings: CheckResult[] }> {
   const volume = requested?.name ?? '';
   const probe = new ClusterProbe(api);
   const backup = await inspectBackup(api, probe, node, volume);
@@ -146,6 +154,11 @@ export const overwriteGuest: GuardedAction = {
     return null;
   },
 
+  mainEffects: ({ target }) => [
+    ...(target?.backup?.is_from_different_guest ? [lossMessages.otherGuestsBackup.finding()] : []),
+    lossSince('sinceBackup', target?.backup?.is_from_different_guest ? null : (target?.taken_at ?? null)),
+  ],
+
   async predict(subject, live, cluster) {
     const currentSubject = { ...subject, node: live.node };
     try {
@@ -165,11 +178,7 @@ export const overwriteGuest: GuardedAction = {
           new ClusterProbe(cluster.api),
         ));
       const effects = [
-        ...[...failures, ...findings, ...(macs?.findings ?? [])].map(({ code, message }) => ({
-          subject: 'state' as const,
-          id: code,
-          message,
-        })),
+        ...[...failures, ...findings, ...(macs?.findings ?? [])].map(toStateEffect),
         ...(backup === null ? [] : overwriteLosses(backup, live, snapshots, storage)),
       ];
       const guests =

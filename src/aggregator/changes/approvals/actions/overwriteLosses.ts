@@ -1,11 +1,12 @@
 import { isDiskKey } from '../../../../base/deviceKeys.ts';
 import { volumesOf } from '../../../../base/guestDisk.ts';
-import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { parseTags, pendingTag } from '../../guest/tags.ts';
 import type { InspectedBackup } from '../../restore/inspectBackup.ts';
 import { disksByStorage } from '../../restore/restoreFindings.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
+import { type ActionEffect, toEffect } from './guardedAction.ts';
 import { overwriteMessages } from './overwriteMessages.ts';
 import { settingChanges } from './settingChanges.ts';
 
@@ -17,7 +18,7 @@ export function overwriteLosses(
   live: LiveGuest,
   snapshots: readonly { readonly name: string }[],
   targetStorage: string | null,
-): SideEffect[] {
+): ActionEffect[] {
   const { kind } = backup.listEntry;
   const current = live.snapshot.config;
   const volumes = volumesOf(current);
@@ -27,21 +28,26 @@ export function overwriteLosses(
       disks.map(({ key }) => [key, storage]),
     ),
   );
-  const dataLoss = (id: string, message: string): SideEffect => ({ subject: 'data', id, message });
+  const dataLoss = (id: string, finding: ExplainedFinding): ActionEffect => toEffect('data', id, finding);
   // Proxmox deletes all volumes of a container. It keeps those disks of a VM that the backup does not replace.
   const unsaved = volumes.flatMap(({ key, volume: volid }) => {
     if (savedKeys.has(key) || (kind === 'qemu' && key.startsWith('unused'))) return [];
     const format =
       kind === 'lxc' ? overwriteMessages.excludedVolumeDeleted : overwriteMessages.excludedDiskDetached;
-    return [dataLoss(key, format({ key, volume: volid }))];
+    return [dataLoss(key, format.finding({ key, volume: volid }))];
   });
   const replaced = volumes.flatMap((volume) => {
     const { key, volume: volid } = volume;
     const storage = newStorages.get(key);
     if (!savedKeys.has(key) || storage === undefined) return [];
     return storage === volume.storage
-      ? [dataLoss(key, overwriteMessages.diskReplaced({ key, volume: volid }))]
-      : [dataLoss(key, overwriteMessages.diskRestoredToOtherStorage({ key, volume: volid, storage }))];
+      ? [dataLoss(key, overwriteMessages.diskReplaced.finding({ key, volume: volid }))]
+      : [
+          dataLoss(
+            key,
+            overwriteMessages.diskRestoredToOtherStorage.finding({ key, volume: volid, storage }),
+          ),
+        ];
   });
   const names = snapshots.map(({ name }) => name).join(', ');
   const { tags = '', ...saved } = redactedConfig(backup.config.values) ?? {};
@@ -58,14 +64,21 @@ export function overwriteLosses(
     ...replaced,
     ...(names === ''
       ? []
-      : [dataLoss('snapshots', overwriteMessages.snapshotsDeleted({ count: snapshots.length, names }))]),
-    {
-      subject: 'state',
-      id: null,
-      message:
-        live.status === 'stopped' ? overwriteMessages.staysStopped() : overwriteMessages.mustBeStopped(),
-    },
-    { subject: 'setting', id: null, message: overwriteMessages.otherSettingsReplaced() },
+      : [
+          dataLoss(
+            'snapshots',
+            overwriteMessages.snapshotsDeleted.finding({ count: snapshots.length, names }),
+          ),
+        ]),
+    toEffect(
+      'state',
+      null,
+      (live.status === 'stopped'
+        ? overwriteMessages.staysStopped
+        : overwriteMessages.mustBeStopped
+      ).finding(),
+    ),
+    toEffect('setting', null, overwriteMessages.otherSettingsReplaced.finding()),
     ...settingChanges(withoutDisks(current), {
       ...withoutDisks(saved),
       ...(restoredTags.length === 0 ? {} : { tags: restoredTags.join(';') }),

@@ -1,12 +1,14 @@
 import { deepEqual } from '../../../../base/deepEqual.ts';
 import { formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { RequestReplica } from '../../../../contract/intent/approvalRequest.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { lossMessages } from '../../findings/findingMessages.ts';
 import { findReplicaRisk } from '../../guards/replicas/replicaRisk.ts';
 import { replicaRemovalRules } from '../../guards/replicas/replicaRules.ts';
 import { firstRefusal } from '../../guards/rules.ts';
@@ -60,11 +62,20 @@ async function readReplica(
   };
 }
 
-function predictWith(describe: typeof messages.willRemove): GuardedAction['predict'] {
-  return async (subject) => {
+function effectsWith(format: typeof messages.willRemove): Pick<GuardedAction, 'mainEffects' | 'predict'> {
+  const lossOf = (subject: ActionSubject): ExplainedFinding => {
     const { job, target } = replicaOf(subject);
-    const message = describe({ job, target, guest: guestLabel(subject) });
-    return { effects: [{ subject: 'replication', id: job, message }], proposal: { guests: [], steps: [] } };
+    return format.finding({ job, target, guest: guestLabel(subject) });
+  };
+  return {
+    mainEffects(subject) {
+      const { risk } = replicaOf(subject);
+      return [lossOf(subject), ...(risk === null ? [] : [explain(lossMessages.onlyCopy.finding(), risk)])];
+    },
+    predict: async (subject) => ({
+      effects: [{ subject: 'replication', id: replicaOf(subject).job, message: lossOf(subject).explanation }],
+      proposal: { guests: [], steps: [] },
+    }),
   };
 }
 
@@ -99,7 +110,7 @@ export const removeReplica: GuardedAction = {
       : { code: 'replica_changed', message: approvedActionMessages.jobChanged({ job: requested.job }) };
   },
 
-  predict: predictWith(messages.willRemove),
+  ...effectsWith(messages.willRemove),
   send: (record, _live, cluster) => removeReplicationJob(cluster, replicaOf(record).job),
 
   async successResult(record, sent, { api }) {
@@ -129,7 +140,7 @@ export const removeReplica: GuardedAction = {
 export const repairReplica: GuardedAction = {
   ...removeReplica,
   name: 'repair_replication',
-  predict: predictWith(messages.willRepair),
+  ...effectsWith(messages.willRepair),
 
   async requestBlocker(subject, _live, { api }) {
     const plan = await planReplica(new ClusterProbe(api), subject, replicaOf(subject).target);

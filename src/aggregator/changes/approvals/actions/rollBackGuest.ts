@@ -1,11 +1,12 @@
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../../pve/guestConfig.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { deriveOutcome } from '../../changeResult.ts';
 import { changeServiceMessages } from '../../changeServiceMessages.ts';
+import { lossSince } from '../../findings/lossFindings.ts';
 import { effectsOfSettings } from '../../guards/duplicates/runRules.ts';
 import { guardEffects } from '../../guards/guardEffects.ts';
 import { guardRollback } from '../../guards/guestData/rollbackRules.ts';
@@ -15,18 +16,26 @@ import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { hasGenerationId, replacementReason } from '../guestReplacement.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
-import { type ActionResult, type GuardedAction, unknownResult } from './guardedAction.ts';
+import {
+  type ActionEffect,
+  type ActionResult,
+  type GuardedAction,
+  toEffect,
+  unknownResult,
+} from './guardedAction.ts';
 import { settingChanges } from './settingChanges.ts';
 import { notRunningText, restartWarnings, startFailurePattern } from './startAfterRollback.ts';
 
 /** The guarded action that rolls a guest back to a snapshot. */
 
-function describePowerChange(isRunning: boolean, hasMemory: boolean): string {
+function describePowerChange(isRunning: boolean, hasMemory: boolean): ExplainedFinding {
   if (isRunning)
     return hasMemory
-      ? approvedActionMessages.runningWillResume()
-      : approvedActionMessages.runningWillRestart();
-  return hasMemory ? approvedActionMessages.stoppedWillResume() : approvedActionMessages.stoppedWillStayOff();
+      ? approvedActionMessages.runningWillResume.finding()
+      : approvedActionMessages.runningWillRestart.finding();
+  return hasMemory
+    ? approvedActionMessages.stoppedWillResume.finding()
+    : approvedActionMessages.stoppedWillStayOff.finding();
 }
 
 /** Restores the disks and configuration of a guest from a snapshot. Data written since then is lost. */
@@ -75,18 +84,16 @@ export const rollBackGuest: GuardedAction = {
     return guardEffects(effects, subject, new ClusterProbe(api));
   },
 
+  mainEffects: ({ target }) => [lossSince('sinceSnapshot', target?.taken_at ?? null)],
+
   async predict({ node, kind, vmid, target }, live, { api }) {
     const snapshotConfig = redactedConfig(
       await orNull(pveApi.guestConfig.read(api, { node, kind, vmid, snapshot: target?.name ?? '' })),
     );
     if (snapshotConfig === null) return null;
-    const effects: SideEffect[] = [
+    const effects: ActionEffect[] = [
       { subject: 'data', id: null, message: approvedActionMessages.dataLost() },
-      {
-        subject: 'state',
-        id: null,
-        message: describePowerChange(live.status === 'running', target?.with_memory === true),
-      },
+      toEffect('state', null, describePowerChange(live.status === 'running', target?.with_memory === true)),
       ...settingChanges(live.snapshot.config, snapshotConfig),
     ];
     const guest = { vmid, kind, name: live.snapshot.name, node: live.node, config: snapshotConfig };

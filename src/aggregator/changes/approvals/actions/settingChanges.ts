@@ -1,7 +1,9 @@
 import { isVolumeKey } from '../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
-import type { SideEffect } from '../../../../contract/intent/approvalRequest.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
+import { describeSetting } from '../../findings/describeSetting.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
+import { type ActionEffect, toEffect } from './guardedAction.ts';
 
 /** Compares a guest's settings with those in a snapshot or backup. */
 
@@ -26,27 +28,27 @@ function describeSettingChange(
   key: string,
   current: string | undefined,
   restored: string | undefined,
-): string {
+): ExplainedFinding {
+  const change = describeSetting(key, current ?? null, restored ?? null);
   if (restored !== undefined)
-    return current === undefined
-      ? approvedActionMessages.settingRestored({ key, restored })
-      : approvedActionMessages.settingChanges({ key, current, restored });
+    return explain(
+      change,
+      current === undefined
+        ? approvedActionMessages.settingRestored({ key, restored })
+        : approvedActionMessages.settingChanges({ key, current, restored }),
+    );
   return isVolumeKey(key) && parseDisk(key, current ?? '').role === 'data'
-    ? approvedActionMessages.diskDetached({ key, current: current ?? '' })
-    : approvedActionMessages.settingRemoved({ key, current: current ?? '' });
+    ? approvedActionMessages.diskDetached.finding({ key, current: current ?? '' })
+    : explain(change, approvedActionMessages.settingRemoved({ key, current: current ?? '' }));
 }
 
 /** Returns one side effect per setting that will change. Both configurations must be free of secrets. */
 export function settingChanges(
   current: Readonly<Record<string, string>>,
   restored: Readonly<Record<string, string>>,
-): SideEffect[] {
+): ActionEffect[] {
   return [...new Set([...Object.keys(current), ...Object.keys(restored)])]
     .sort()
     .filter((key) => !ignoredKeys.has(key) && current[key] !== restored[key])
-    .map((key) => ({
-      subject: 'setting',
-      id: key,
-      message: describeSettingChange(key, current[key], restored[key]),
-    }));
+    .map((key) => toEffect('setting', key, describeSettingChange(key, current[key], restored[key])));
 }

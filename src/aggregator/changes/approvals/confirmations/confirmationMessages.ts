@@ -1,17 +1,53 @@
-import { defineMessages } from '../../../../base/messageCatalog.ts';
+import { defineFindings, informs, unchecked, weakens } from '../../../../contract/findingCatalog.ts';
 
 /** The preview, the refusals and the results of confirming that a guest is the same as before. */
-export const confirmationMessages = defineMessages('guestConfirmation', {
-  permitsPruning: 'A backup job can then prune its earlier backups, and thinning can delete them.',
-  reinstalled: 'You confirm that {guest} is the guest from before the host was reinstalled on {time}.',
-  vanished: 'You confirm that {guest} is the guest that vanished on {time}.',
-  deleted: 'You confirm that {guest} is the guest that was deleted on {time}.',
-  replaced: 'You confirm that {guest} is the guest that had its VMID until {time}.',
-  onlyName: 'You confirm that {guest} is the guest in the backups that share only its name and VMID.',
-  backups: '{count} {count:backup|backups} will count as its own.',
-  protectedBackups: '{count} protected {count:backup|backups} will count as its own.',
-  unlistedBackups: 'It may have backups that cannot be listed now, which would count too.',
-  endsLoss: 'It will no longer be reported as lost.',
+export const confirmationMessages = defineFindings('guestConfirmation', {
+  permitsPruning: weakens(
+    'Earlier backups',
+    'Can then be pruned and thinned',
+    'A backup job can then prune its earlier backups, and thinning can delete them.',
+  ),
+  reinstalled: informs(
+    'Same guest',
+    'As before the reinstallation',
+    'You confirm that {guest} is the guest from before the host was reinstalled on {time}.',
+  ),
+  vanished: informs(
+    'Same guest',
+    'As the one that vanished',
+    'You confirm that {guest} is the guest that vanished on {time}.',
+  ),
+  deleted: informs(
+    'Same guest',
+    'As the one that was deleted',
+    'You confirm that {guest} is the guest that was deleted on {time}.',
+  ),
+  replaced: informs(
+    'Same guest',
+    'As the earlier one with its VMID',
+    'You confirm that {guest} is the guest that had its VMID until {time}.',
+  ),
+  onlyName: informs(
+    'Same guest',
+    'As in the backups with its name',
+    'You confirm that {guest} is the guest in the backups that share only its name and VMID.',
+  ),
+  backups: informs(
+    'Backups',
+    '{count} will count as its own',
+    '{count} {count:backup|backups} will count as its own.',
+  ),
+  protectedBackups: informs(
+    'Protected backups',
+    '{count} will count as its own',
+    '{count} protected {count:backup|backups} will count as its own.',
+  ),
+  unlistedBackups: unchecked(
+    'Other backups',
+    'Not checked, and would count too',
+    'It may have backups that cannot be listed now, which would count too.',
+  ),
+  endsLoss: informs('Lost guest', 'No longer reported', 'It will no longer be reported as lost.'),
 
   notListed: 'No guest with VMID {vmid} is listed. Check the VMID, and that the token can see the guest.',
   guestUnreadable: '{guest} cannot be read. Try again when its node is online.',

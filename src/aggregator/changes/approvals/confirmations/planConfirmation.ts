@@ -1,5 +1,12 @@
 import { createHash } from 'node:crypto';
 import { formatUtc } from '../../../../base/formatTime.ts';
+import { worstFirst } from '../../../../contract/finding.ts';
+import {
+  about,
+  type ExplainedFinding,
+  explanationsOf,
+  toGuestSubject,
+} from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { ConfirmationPreview } from '../../../../contract/intent/guestConfirmation.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
@@ -79,12 +86,12 @@ async function plan(probe: ClusterProbe, subject: Subject, nowMs: number): Promi
   const count = gained.length;
   const isProtected = gained.every((backup) => backup.isProtected);
   const needsApproval = hasUnlistedBackups || !isProtected;
-  const notes = [
-    ...(needsApproval ? [messages.permitsPruning()] : []),
+  const findings = [
+    ...(needsApproval ? [messages.permitsPruning.finding()] : []),
     describeBreak(timeline, newest, label.guest),
-    ...(count === 0 ? [] : [(isProtected ? messages.protectedBackups : messages.backups)({ count })]),
-    ...(hasUnlistedBackups ? [messages.unlistedBackups()] : []),
-    ...(lost.some(isGained) ? [messages.endsLoss()] : []),
+    ...(count === 0 ? [] : [(isProtected ? messages.protectedBackups : messages.backups).finding({ count })]),
+    ...(hasUnlistedBackups ? [messages.unlistedBackups.finding()] : []),
+    ...(lost.some(isGained) ? [messages.endsLoss.finding()] : []),
   ];
   return {
     proofs,
@@ -95,7 +102,8 @@ async function plan(probe: ClusterProbe, subject: Subject, nowMs: number): Promi
       backup_count: count,
       has_unlisted_backups: hasUnlistedBackups,
       needs_approval: needsApproval,
-      notes,
+      notes: explanationsOf(findings),
+      ranked_findings: worstFirst(about(toGuestSubject(guest), findings)),
       fingerprint,
     },
   };
@@ -128,10 +136,14 @@ function fingerprintOf(kind: string, fromSeconds: number, identity: GuestIdentit
   return createHash('sha256').update(facts).digest('hex').slice(0, 32);
 }
 
-function describeBreak(timeline: VmidTimeline, { sinceSeconds }: ContinuityProof, guest: string): string {
+function describeBreak(
+  timeline: VmidTimeline,
+  { sinceSeconds }: ContinuityProof,
+  guest: string,
+): ExplainedFinding {
   const { end } = periodAt(timeline, sinceSeconds);
-  if (end === null) return messages.onlyName({ guest });
+  if (end === null) return messages.onlyName.finding({ guest });
   const { type, atSeconds } = end;
   const key = type === 'reinstalled' || type === 'vanished' || type === 'deleted' ? type : 'replaced';
-  return messages[key]({ guest, time: formatUtc(atSeconds * 1000) });
+  return messages[key].finding({ guest, time: formatUtc(atSeconds * 1000) });
 }

@@ -1,17 +1,21 @@
 import { joinSentences } from '../../../../base/text.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import {
   type RequestComparison,
   requestComparisonSchema,
 } from '../../../../contract/intent/approvalRequest.ts';
 import type { RequestVolume } from '../../../../contract/intent/reclaimableSpace.ts';
+import { orNull } from '../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';
 import type { VolumeRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import { type StorageScan, scanStorage } from '../../guards/volumes/storageScan.ts';
+import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findMissingPrivilege, judgeVolume, type Offer } from '../../space/judgeVolume.ts';
 import { subjectDeclarations } from '../subjectDeclarations.ts';
 import { checkCopy } from './drillCopies.ts';
+import { volumeLosses } from './volumeLosses.ts';
 import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
 /** Checks the volumes of a request against the live cluster. */
@@ -81,18 +85,20 @@ export function withRowCheck<Result>(
 
 function listObstacles(record: VolumeRequestRecord, cluster: IntentCluster, nowMs: number) {
   return withRowCheck(record, cluster, nowMs, async (check) => {
-    const obstacles: { readonly id: string; readonly message: string }[] = [];
+    const obstacles: { readonly id: string; readonly finding: ExplainedFinding }[] = [];
+    const deletable: RequestVolume[] = [];
     let goneCount = 0;
     for (const row of record.volumes) {
       const { volume } = row;
       const reason = await check(row);
       if (reason === alreadyGone) goneCount += 1;
       else if (typeof reason === 'string')
-        obstacles.push({ id: volume, message: messages.cannotDelete({ volume, reason }) });
+        obstacles.push({ id: volume, finding: messages.cannotDelete.finding({ volume, reason }) });
+      else deletable.push(row);
     }
     const isBlocked =
       obstacles.length + goneCount === record.volumes.length && (obstacles.length > 0 || goneCount === 0);
-    return { obstacles, goneCount, isBlocked };
+    return { obstacles, deletable, goneCount, isBlocked };
   });
 }
 
@@ -109,7 +115,7 @@ export async function requireDeletableVolume(
     'volume_not_deletable',
     joinSentences(
       subjectDeclarations[record.kind].messages.noneLeft(),
-      ...obstacles.slice(0, 3).map(({ message }) => message),
+      ...obstacles.slice(0, 3).map(({ finding }) => finding.explanation),
     ),
   );
 }
@@ -123,7 +129,13 @@ export async function compareVolumes(
   const unknown = requestComparisonSchema.parse({ liveState: 'unknown', node: record.node });
   if (record.state !== 'pending' && record.state !== 'approved') return unknown;
   try {
-    const { obstacles, goneCount, isBlocked: isSignificant } = await listObstacles(record, cluster, nowMs);
+    const {
+      obstacles,
+      deletable,
+      goneCount,
+      isBlocked: isSignificant,
+    } = await listObstacles(record, cluster, nowMs);
+    const guests = (await orNull(new ClusterProbe(cluster.api).facts()))?.guests ?? new Map();
     const count = obstacles.length;
     const texts = subjectDeclarations[record.kind].messages;
     const change = isSignificant ? texts.noneLeft() : texts.someBlocked({ count });
@@ -141,7 +153,12 @@ export async function compareVolumes(
               count === 0 ? null : change,
             ),
       isSignificant,
-      sideEffects: obstacles.map((obstacle) => ({ subject: 'state', ...obstacle })),
+      sideEffects: obstacles.map(({ id, finding }) => ({
+        subject: 'state',
+        id,
+        message: finding.explanation,
+      })),
+      ranked_findings: [...volumeLosses(deletable, guests), ...obstacles.map(({ finding }) => finding)],
     };
   } catch (error) {
     if (!(error instanceof ChangeRejectedError)) throw error;

@@ -1,12 +1,13 @@
 import { defineMessages } from '../../../../base/messageCatalog.ts';
+import { defineFindings, informs } from '../../../../contract/findingCatalog.ts';
 
 /** Refusals and results of requests to delete volumes. */
-export const volumeRequestMessages = defineMessages('volumeRequest', {
+export const volumeRequestMessages = defineFindings('volumeRequest', {
   target: 'deletion of volumes of storage {storage}',
   cannotExecute: 'Executing this request requires the storage_manager or approver role.',
   notPerformed: 'No volume was deleted.',
   alreadyRequested: 'Storage {storage} already has an open request. Execute or reject that request first.',
-  cannotDelete: '{volume} cannot be deleted. {reason}',
+  cannotDelete: informs('Kept', '{volume}', '{volume} cannot be deleted. {reason}'),
   notListed: 'The storage does not list it. Check the volume ID and the node.',
   inUse: 'A guest uses it or may need it. Choose a volume that Free Space offers.',
   replaced: 'The volume or its guest has been replaced since the request. Create a new request.',

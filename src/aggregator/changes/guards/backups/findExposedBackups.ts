@@ -1,5 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { confirmGuestMessages } from '../../../../domain/alarms/rules/confirmGuestMessages.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -8,6 +9,7 @@ import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { canBeConfirmed } from '../../../collect/vmids/userProofs.ts';
 import { isUnbrokenSince } from '../../../collect/vmids/vmidTimeline.ts';
 import { type Archive, BackupOwners } from '../../backupOwners/backupOwners.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import { isLeftToRoot } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Refusal } from '../rules.ts';
@@ -101,7 +103,12 @@ async function checkGuest(
     return { code: exposedCode, message, sharedVmids: [guest.vmid] };
   }
   return doubtful === undefined ||
-    (await isLeftToRoot(probe, `/vms/${guest.vmid}`, 'VM.Backup', messages.ownerLeftToRoot(params)))
+    (await isLeftToRoot(
+      probe,
+      `/vms/${guest.vmid}`,
+      'VM.Backup',
+      explain(checkMessages.pruningUnchecked.finding(), messages.ownerLeftToRoot(params)),
+    ))
     ? null
     : { code: 'retention_unknown', message: messages.ownerNotChecked({ ...params, volume: doubtful.volid }) };
 }

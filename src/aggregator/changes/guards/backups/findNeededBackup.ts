@@ -1,5 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
+import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -7,6 +8,7 @@ import { inspectBackups } from '../../../collect/backups/backupEvidence.ts';
 import { backupKindOf, readBackupListing } from '../../../collect/backups/backupListing.ts';
 import { judgeBackups } from '../../../collect/backups/judgeBackups.ts';
 import { readHolder } from '../../backupOwners/readSubject.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import { isLeftToRoot, lacksPrivilege } from '../../preflight/privilegeFindings.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readTaskHistory } from '../../probe/taskHistory.ts';
@@ -108,9 +110,11 @@ async function checkLoss(
     [`/vms/${guest.vmid}`, 'VM.Backup'],
     [storagePath, 'Datastore.AllocateSpace'],
   ] as const) {
-    if (await isLeftToRoot(probe, path, privilege, text)) return null;
+    if (await isLeftToRoot(probe, path, privilege, explain(checkMessages.pruningUnchecked.finding(), text)))
+      return null;
     if (await lacksPrivilege(probe, path, [privilege]))
       return refuseIfStrict(probe.api, {
+        finding: checkMessages.pruningUnchecked.finding(),
         code,
         text,
         needs: { 'VM.Backup': '/vms', 'Datastore.AllocateSpace': storagePath },

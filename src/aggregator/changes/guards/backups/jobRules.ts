@@ -6,6 +6,7 @@ import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import { listsAllGuests } from '../../preflight/volumeUse.ts';
 import type { ClusterFacts } from '../../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -180,6 +181,7 @@ async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refu
   });
   if (jobs === null)
     return refuseIfStrict(probe.api, {
+      finding: checkMessages.pruningUnchecked.finding(),
       code: 'retention_unknown',
       text: guardMessages.poolJobsHidden({ pool: guest.pool ?? '' }),
       needs: { 'Sys.Audit': '/' },

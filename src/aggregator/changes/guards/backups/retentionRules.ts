@@ -8,6 +8,7 @@ import {
 } from '../../../../contract/operate/retention.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { refuseIfStrict, toSeeAllGuests } from '../notChecked.ts';
 import type { Refusal, Rules } from '../rules.ts';
@@ -54,6 +55,7 @@ export const retentionRules = {
     if (keepsLess || refusal === null) return refusal;
     const text = messages.hiddenNotPreviewed({ job: after.id });
     return refuseIfStrict(probe.api, {
+      finding: checkMessages.pruningUnchecked.finding(),
       code: refusal.code,
       text,
       needs: { ...toSeeAllGuests, ...(after.pool && { 'Pool.Audit': `/pool/${after.pool}` }) },

@@ -2,6 +2,7 @@ import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { guardMessages as messages } from '../guardMessages.ts';
 import { requestedHaState } from '../nodes/stoppedGuests.ts';
@@ -62,5 +63,10 @@ async function guardUnlisted(probe: ClusterProbe, guest: CopyAddress): Promise<R
   if ((await probe.facts()).hasMalformedGuests)
     return refuse(code, messages.guestListMalformed(), messages.retryRead());
   const text = messages.bootGuestHidden({ guest: guestLabel(guest) });
-  return refuseIfStrict(probe.api, { code, text, needs: { 'VM.Audit': `/vms/${guest.vmid}` } });
+  return refuseIfStrict(probe.api, {
+    finding: checkMessages.copiesUnchecked.finding(),
+    code,
+    text,
+    needs: { 'VM.Audit': `/vms/${guest.vmid}` },
+  });
 }

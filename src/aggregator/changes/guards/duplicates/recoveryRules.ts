@@ -1,6 +1,5 @@
-import type { PlanFinding } from '../../../../contract/intent/plan.ts';
 import type { compareIdentities } from '../../../../pve/guestIdentity.ts';
-import { blocked, note, warning } from '../../preflight/findings.ts';
+import { blocked, type CheckResult, note, warning } from '../../findings/checkResult.ts';
 import { guardMessages as messages } from '../guardMessages.ts';
 import type { Rules } from '../rules.ts';
 import type { CopyState } from './copyReader.ts';
@@ -23,7 +22,7 @@ export const backupRules = {
     blocked('unrelated_guest', messages.otherGuest({ volume })),
   noData: ({ isEmpty, isChosen, volume }) =>
     isEmpty && !isChosen && blocked('backup_empty', messages.noData({ volume })),
-} satisfies Rules<BackupFacts, PlanFinding>;
+} satisfies Rules<BackupFacts, CheckResult>;
 
 /** A guest that is or may be a copy of the lost one, and that the plan does not continue with. */
 interface CopyFacts extends CopyState {
@@ -45,13 +44,13 @@ export const copyRules = {
     wouldStart &&
     !(isOwn && state === 'running') &&
     blocked('copy_unknown', messages.lookalikeUnreadable(), 'start'),
-  offline: ({ state }) => state === 'unknown' && warning('copy_unknown', messages.copyUnknown()),
+  offline: ({ state }) => state === 'unknown' && warning('copy_unknown', messages.copyUnknown.finding()),
   // The caller may not be allowed to view a third cluster.
   inUse: ({ state, isOnTarget, shouldUse, canRestore, guest }) =>
     (state !== 'stopped' || (isOnTarget && shouldUse && !canRestore)) &&
     note(
       'copy_exists',
-      isOnTarget ? messages.copyExists({ guest }) : messages.copyElsewhere(),
+      isOnTarget ? messages.copyExists.finding({ guest }) : messages.copyElsewhere.finding(),
       'use_existing',
     ),
   stoppedOnTarget: ({ isOnTarget, shouldUse, usesOtherCopy, guest }) =>
@@ -67,7 +66,7 @@ export const copyRules = {
     blocked('copy_is_newer', messages.copyIsNewer(), 'backup'),
   startsAtBoot: ({ found }) =>
     found?.config.values.onboot === '1' && blocked('copy_starts_at_boot', messages.copyStartsAtBoot()),
-} satisfies Rules<CopyFacts, PlanFinding>;
+} satisfies Rules<CopyFacts, CheckResult>;
 
 interface SurvivorFacts {
   /** The node that has all of the guest's data, on shared storage or in a replica that is known to be newer. */

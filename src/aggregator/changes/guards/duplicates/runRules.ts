@@ -93,7 +93,7 @@ export async function guardRun(
     });
     if (refusal !== null) return refusal;
     if (isReplacement && state.state === 'unknown')
-      probe.api.unchecked?.add(messages.replacementLastSeenOff(label));
+      probe.api.unchecked?.push(messages.replacementLastSeenOff.finding(label));
   }
   return null;
 }

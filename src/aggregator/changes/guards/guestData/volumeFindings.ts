@@ -2,11 +2,11 @@ import { formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { volumeInUse, volumeUseUnknown } from '../../../../contract/intent/approvalRequest.ts';
-import type { PlanFinding } from '../../../../contract/intent/plan.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { isOwnedBy } from '../../../../pve/volumeReferences.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
-import { blocked, warning } from '../../preflight/findings.ts';
+import { blocked, type CheckResult, warning } from '../../findings/checkResult.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import type { VolumeFilter, VolumeUse } from '../../preflight/volumeUse.ts';
 import { volumeUseMessages } from '../../preflight/volumeUseMessages.ts';
 import type { GuestFacts } from '../../probe/clusterFacts.ts';
@@ -23,7 +23,7 @@ export function destroyedVolumes(vmid: number): VolumeFilter {
 }
 
 /** Returns the blocker that names the other users; `null` if none was found. */
-export function volumeBlocker({ users }: VolumeUse): PlanFinding | null {
+export function volumeBlocker({ users }: VolumeUse): CheckResult | null {
   if (users.length === 0) return null;
   const sentences = users
     .slice(0, maxDescribedUsers)
@@ -40,24 +40,26 @@ export function volumeBlocker({ users }: VolumeUse): PlanFinding | null {
 }
 
 /** A failed read blocks, because it can be repeated. */
-export function unreadableGuestsBlocker({ unreadable }: Pick<VolumeUse, 'unreadable'>): PlanFinding | null {
+export function unreadableGuestsBlocker({ unreadable }: Pick<VolumeUse, 'unreadable'>): CheckResult | null {
   return unreadable.length === 0
     ? null
     : blocked(volumeUseUnknown, volumeUseMessages.guestsUnreadable({ guests: listGuests(unreadable) }));
 }
 
 /** Returns the blockers and warnings. Guests on offline nodes are a warning, which an approver accepts. */
-export function volumeFindings(use: VolumeUse, api: ClusterApi): PlanFinding[] {
+export function volumeFindings(use: VolumeUse, api: ClusterApi): CheckResult[] {
   const { offline, hiddenStorage: storage } = use;
   const code = volumeUseUnknown;
   return [
     volumeBlocker(use),
     unreadableGuestsBlocker(use),
     use.hasUnreadList && blocked(code, volumeUseMessages.listUnreadable()),
-    offline.length > 0 && warning(code, volumeUseMessages.guestsUnreadable({ guests: listGuests(offline) })),
+    offline.length > 0 &&
+      warning(code, volumeUseMessages.guestsUnreadable.finding({ guests: listGuests(offline) })),
     use.mayHaveHiddenGuests && notChecked(api, hiddenVolumeUsers()),
     storage !== undefined &&
       notChecked(api, {
+        finding: checkMessages.sharedDisksUnchecked.finding(),
         code,
         text: volumeUseMessages.storageHidden({ storage }),
         needs: { 'Datastore.Audit': `/storage/${storage}` },
@@ -67,7 +69,12 @@ export function volumeFindings(use: VolumeUse, api: ClusterApi): PlanFinding[] {
 
 /** Describes a search that could not include all guests. */
 export function hiddenVolumeUsers(): HiddenFact {
-  return { code: volumeUseUnknown, text: volumeUseMessages.guestsHidden(), needs: toSeeAllGuests };
+  return {
+    code: volumeUseUnknown,
+    finding: checkMessages.sharedDisksUnchecked.finding(),
+    text: volumeUseMessages.guestsHidden(),
+    needs: toSeeAllGuests,
+  };
 }
 
 /** Explains why the search failed. Rethrows anything but an `HttpFailure`. */

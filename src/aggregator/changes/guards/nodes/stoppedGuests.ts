@@ -1,6 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { formatNameList } from '../../../../base/format.ts';
-import type { Message } from '../../../../base/messageCatalog.ts';
+import type { RankedMessage } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { readFlag } from '../../../../pve/values.ts';
@@ -59,13 +59,13 @@ export async function readBootGuests(
 }
 
 /** Returns the warnings that name these guests. */
-export function bootWarnings(guests: readonly BootGuest[], node: string): Message[] {
+export function bootWarnings(guests: readonly BootGuest[], node: string): RankedMessage[] {
   return [true, false].flatMap((isCertain) => {
     const named = guests.filter((guest) => guest.isCertain === isCertain);
     const params = { node, count: named.length, guests: formatGuests(named) };
     return named.length === 0
       ? []
-      : (isCertain ? messages.startAtBoot : messages.mayStartAtBoot).message(params);
+      : (isCertain ? messages.startAtBoot : messages.mayStartAtBoot).ranked(params);
   });
 }
 

@@ -1,6 +1,7 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { listsAllGuests } from '../../preflight/volumeUse.ts';
 import { type GuestFacts, haStateOf } from '../../probe/clusterFacts.ts';
@@ -41,7 +42,12 @@ export async function guardHiddenMoves(probe: ClusterProbe): Promise<Refusal | n
   if (nodes.length === 1 || ha.resources?.length === 0 || (await listsAllGuests(probe))) return null;
   return hasMalformedGuests
     ? refuseMalformedGuests()
-    : refuseIfStrict(probe.api, { code, text: guardMessages.haGuestsHidden(), needs: toSeeAllGuests });
+    : refuseIfStrict(probe.api, {
+        finding: checkMessages.replicaUnchecked.finding(),
+        code,
+        text: guardMessages.haGuestsHidden(),
+        needs: toSeeAllGuests,
+      });
 }
 
 /** Returns why a node must not shut down, if HA then migrates its guests. */

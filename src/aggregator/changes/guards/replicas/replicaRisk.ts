@@ -1,6 +1,7 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { ReplicationState } from '../../../../pve/clusterRecords.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import type { ClusterProbe } from '../../probe/clusterProbe.ts';
 import type { Guest } from '../../replication/guestJobs.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
@@ -109,5 +110,7 @@ export async function findHiddenReplica(
       await check(`/vms/${guest.vmid}`, 'VM.Config.Disk');
   }
   const text = guardMessages.replicaHidden({ guest: guestLabel(guest), target });
-  return Object.keys(needs).length === 0 ? null : { code: 'volumes_unknown', text, needs };
+  return Object.keys(needs).length === 0
+    ? null
+    : { code: 'volumes_unknown', finding: checkMessages.replicaUnchecked.finding(), text, needs };
 }

@@ -1,7 +1,7 @@
-import { defineMessages } from '../../../../base/messageCatalog.ts';
+import { defineFindings, informs, outage, unchecked, weakens } from '../../../../contract/findingCatalog.ts';
 
 /** Texts of the steps that edit backup jobs. */
-export const backupJobStepMessages = defineMessages('backupJobStep', {
+export const backupJobStepMessages = defineFindings('backupJobStep', {
   unknownJob: 'There is no backup job {job}.',
   knownJobs: 'The jobs have these IDs: {jobs}.',
   noJobs: 'The cluster has no backup job. Create one.',
@@ -25,30 +25,78 @@ export const backupJobStepMessages = defineMessages('backupJobStep', {
   overwritten:
     'Proxmox accepted the change, but the job {job} does not have it. Another administrator may have saved the job at the same time. Check the job, and try again.',
   choice: 'To {storage}, on the schedule {schedule}',
-  willAdd: '{guest} will be added to the job {job}.',
-  willCreate: 'The job {job} will be created.',
-  forAll: 'The job will back up all guests, including future ones.',
-  forAllExcept: 'The job will back up all guests except {exclude}, including future ones.',
-  forPool: 'The job will back up all guests of the pool {pool}, including future ones.',
-  willEnable:
+  willAdd: informs('Backup job', 'Will join {job}', '{guest} will be added to the job {job}.'),
+  willCreate: informs('New job', '{job}', 'The job {job} will be created.'),
+  forAll: informs(
+    'Guests',
+    'All, including future ones',
+    'The job will back up all guests, including future ones.',
+  ),
+  forAllExcept: informs(
+    'Guests',
+    'All except {exclude}',
+    'The job will back up all guests except {exclude}, including future ones.',
+  ),
+  forPool: informs(
+    'Guests',
+    'The pool {pool}',
+    'The job will back up all guests of the pool {pool}, including future ones.',
+  ),
+  willEnable: informs(
+    'Backup job',
+    '{job} will be enabled for {count} {count:guest|guests}',
     'The job {job} will be enabled. It selects {count} {count:guest|guests} that the API token can see.',
-  willLeave: '{guest} will be taken out of the job, and will get no backups from it.',
+  ),
+  willLeave: weakens(
+    'Backups',
+    'Will be left out of the job',
+    '{guest} will be taken out of the job, and will get no backups from it.',
+  ),
   alreadyEnabled: 'The job {job} is already enabled. To take a guest out of it, edit the job in Proxmox.',
   noGuestLeft: 'The job {job} would have no guest left. Leave it disabled, or leave out fewer guests.',
   changedMeanwhile: 'The job {job} has just been changed. Check it, and try again.',
-  willResume: 'The job will back up {guests}.',
-  jobSettings: 'The job writes to {storage} on the schedule {schedule}.',
+  willResume: informs('Guests', '{guests}', 'The job will back up {guests}.'),
+  jobSettings: informs(
+    'Schedule',
+    '{schedule}, to {storage}',
+    'The job writes to {storage} on the schedule {schedule}.',
+  ),
   defaultStorage: "the node's default storage",
-  nextRuns: 'The next runs are at {times} ({zone}).',
-  keepsAll: 'The job will keep all backups. Set a retention before {storage} fills up.',
-  prunes:
+  nextRuns: informs('Next runs', '{times} ({zone})', 'The next runs are at {times} ({zone}).'),
+  keepsAll: informs(
+    'Retention',
+    'All backups',
+    'The job will keep all backups. Set a retention before {storage} fills up.',
+  ),
+  prunes: informs(
+    'Retention',
+    '{rules}',
     "Each run will apply the retention {retention} to all of a guest's backups on {storage}, including those that exist now, unless they are protected.",
-  retentionUnknown:
+  ),
+  retentionUnknown: unchecked(
+    'Retention',
+    'Not checked, and may remove backups',
     "The job's retention could not be read. Its runs may remove existing backups on {storage}.",
-  interrupts: 'The job uses the mode {mode}, which interrupts a running guest for each backup.',
-  onlyOnNode: 'The job runs only on {node}, so it will skip a guest that moves to another node.',
-  onSystemDisk:
+  ),
+  interrupts: outage(
+    'Downtime',
+    'Each backup interrupts the guest',
+    'The job uses the mode {mode}, which interrupts a running guest for each backup.',
+  ),
+  onlyOnNode: informs(
+    'Node',
+    'Runs only on {node}',
+    'The job runs only on {node}, so it will skip a guest that moves to another node.',
+  ),
+  onSystemDisk: weakens(
+    'Storage',
+    '{storage} is on the system disk',
     'The storage {storage} is on the system disk of {node}. Backups can fill that disk, and are lost with it. Use a storage on other hardware.',
+  ),
   systemDiskChoice: 'On the system disk',
-  storageInactive: 'The storage {storage} is not active on {node} now.',
+  storageInactive: weakens(
+    'Storage',
+    '{storage} is not active on {node}',
+    'The storage {storage} is not active on {node} now.',
+  ),
 });

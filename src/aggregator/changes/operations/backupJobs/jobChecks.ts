@@ -1,5 +1,6 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { OptionChoice } from '../../../../contract/operate/optionChoices.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
@@ -7,6 +8,7 @@ import { defaultStorage, fillsSystemDisk } from '../../../../domain/model/system
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { describeRetention } from '../../findings/describeSetting.ts';
 import { type JobGuest, readWorstRetention } from '../../guards/backups/jobRetention.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../../preflight/privilegeFindings.ts';
@@ -118,8 +120,8 @@ export async function storageWarnings(probe: ClusterProbe, node: string, storage
   if (row === undefined) return [];
   const params = { storage: row.storage, node };
   return [
-    ...(row.available ? [] : [messages.storageInactive(params)]),
-    ...(isSystemStorage(probe.api, node, storage) ? [messages.onSystemDisk(params)] : []),
+    ...(row.available ? [] : [messages.storageInactive.finding(params)]),
+    ...(isSystemStorage(probe.api, node, storage) ? [messages.onSystemDisk.finding(params)] : []),
   ];
 }
 
@@ -132,18 +134,22 @@ export async function describeRuns(
   probe: ClusterProbe,
   job: BackupJobRecord,
   node: string,
-): Promise<string[]> {
+): Promise<ExplainedFinding[]> {
   const settings = settingsOf(job);
   const { storage } = settings;
   const retention = await readWorstRetention(probe.api, job, node);
   const pruning =
-    retention === null ? messages.retentionUnknown({ storage }) : messages.prunes({ retention, storage });
+    retention === null
+      ? messages.retentionUnknown.finding({ storage })
+      : messages.prunes.finding({ retention, storage, rules: describeRetention(retention) });
   return [
-    messages.jobSettings(settings),
-    retention === keepAll ? messages.keepsAll({ storage }) : pruning,
-    ...(job.mode === 'stop' || job.mode === 'suspend' ? [messages.interrupts({ mode: job.mode })] : []),
+    messages.jobSettings.finding(settings),
+    retention === keepAll ? messages.keepsAll.finding({ storage }) : pruning,
+    ...(job.mode === 'stop' || job.mode === 'suspend'
+      ? [messages.interrupts.finding({ mode: job.mode })]
+      : []),
     ...(job.node !== null && (await probe.facts()).nodes.length > 1
-      ? [messages.onlyOnNode({ node: job.node })]
+      ? [messages.onlyOnNode.finding({ node: job.node })]
       : []),
     ...(await storageWarnings(probe, node, job.storage)),
   ];

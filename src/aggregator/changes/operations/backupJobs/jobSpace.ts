@@ -1,6 +1,7 @@
 import { formatBytes, formatPercent } from '../../../../base/format.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { holdsGuestData } from '../../../../base/guestDisk.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { backedUpBytes } from '../../../../domain/backups/backupDisks.ts';
 import type { JobSpace } from '../../../../domain/backups/proposeRetention.ts';
@@ -107,15 +108,15 @@ export async function proposeForNewJob(
   return inherited !== keepAll || space.server?.hasPruneJob ? inherited : proposeRetention(space.places);
 }
 
-/** Returns the space that a retention will need, and the sentences that say so. */
+/** Returns the space that a retention will need, and the findings that say so. */
 export function describeSpace(
   { storage, server, places, isRough, isFull }: SpaceFacts,
   retention: string | null,
-): { readonly bytes: number | null; readonly notes: string[] } {
-  const serverNotes = server === null ? [] : [describeServer(server, retention)];
-  if (server !== null && retention === keepAll) return { bytes: null, notes: serverNotes };
+): { readonly bytes: number | null; readonly findings: ExplainedFinding[] } {
+  const serverFindings = server === null ? [] : [describeServer(server, retention)];
+  if (server !== null && retention === keepAll) return { bytes: null, findings: serverFindings };
   if (retention === null || places.length === 0)
-    return { bytes: null, notes: [messages.spaceUnknown(), ...serverNotes] };
+    return { bytes: null, findings: [messages.spaceUnknown.finding(), ...serverFindings] };
   const total = (key: 'runBytes' | 'availableBytes'): number =>
     places.reduce((sum, place) => sum + place[key], 0);
   const bytes = estimateBytes(retention, { runBytes: total('runBytes'), isDeduplicated: server !== null });
@@ -127,19 +128,22 @@ export function describeSpace(
   const isTooLarge = places.some((place) => (estimateBytes(retention, place) ?? 0) > place.availableBytes);
   return {
     bytes,
-    notes: [
-      bytes === null ? messages.growth(params) : messages.estimate(params),
-      ...(server === null ? [] : [messages.serverEstimate({ share: formatPercent(changedShare) })]),
-      ...(isRough ? [messages.roughEstimate()] : []),
-      ...(isFull && bytes !== null ? [messages.thinFirst({ storage, retention })] : []),
-      ...(isTooLarge ? [messages.tooLarge({ storage })] : []),
-      ...serverNotes,
+    findings: [
+      bytes === null ? messages.growth.finding(params) : messages.estimate.finding(params),
+      ...(server === null ? [] : [messages.serverEstimate.finding({ share: formatPercent(changedShare) })]),
+      ...(isRough ? [messages.roughEstimate.finding()] : []),
+      ...(isFull && bytes !== null ? [messages.thinFirst.finding({ storage, retention })] : []),
+      ...(isTooLarge ? [messages.tooLarge.finding({ storage })] : []),
+      ...serverFindings,
     ],
   };
 }
 
-function describeServer({ hasPruneJob, isDenied }: ServerPruning, retention: string | null): string {
-  if (hasPruneJob && retention === keepAll) return messages.serverPrunes();
-  if (isDenied) return messages.serverDenies();
-  return retention === keepAll ? messages.serverMustPrune() : messages.serverSpace();
+function describeServer(
+  { hasPruneJob, isDenied }: ServerPruning,
+  retention: string | null,
+): ExplainedFinding {
+  if (hasPruneJob && retention === keepAll) return messages.serverPrunes.finding();
+  if (isDenied) return messages.serverDenies.finding();
+  return retention === keepAll ? messages.serverMustPrune.finding() : messages.serverSpace.finding();
 }

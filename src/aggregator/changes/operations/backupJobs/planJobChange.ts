@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
 import { formatNameList } from '../../../../base/format.ts';
+import { worstFirst } from '../../../../contract/finding.ts';
+import {
+  about,
+  distinct,
+  type ExplainedFinding,
+  explain,
+  explanationsOf,
+} from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { JobChange } from '../../../../contract/intent/jobChange.ts';
 import { newJobParams } from '../../../../contract/operate/newBackupJob.ts';
@@ -11,6 +19,8 @@ import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { JobPlan, JobPlanner } from '../../approvals/jobs/jobRequests.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { clusterUnreadable } from '../../clusterUnreadable.ts';
+import { describeRetention } from '../../findings/describeSetting.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import {
   jobIdOf,
   planNewRetentionCall,
@@ -35,12 +45,13 @@ import { backupJobStepMessages } from './backupJobStepMessages.ts';
 import { forecastPruning, listKeptAges } from './forecastPruning.ts';
 import { findEditBlocker, findStorageBlocker, storageWarnings, unknownJob } from './jobChecks.ts';
 import { describeSpace, proposeForNewJob, readJobSpace } from './jobSpace.ts';
+import { pruningFindings } from './pruningFindings.ts';
 import { retentionMessages as messages } from './retentionMessages.ts';
 
 /** Plans a change of a job for its preview, its request, the approval and the execution. */
 export const planJobChange: JobPlanner = async (cluster, change, nowMs) => {
   try {
-    return await plan(new ClusterProbe({ ...cluster.api, unchecked: new Set() }), change, nowMs);
+    return await plan(new ClusterProbe({ ...cluster.api, unchecked: [] }), change, nowMs);
   } catch (error) {
     throw error instanceof HttpFailure ? clusterUnreadable(cluster.key, error) : error;
   }
@@ -81,6 +92,21 @@ async function plan(probe: ClusterProbe, input: JobChange, nowMs: number): Promi
     (await findBlocker(facts, change, jobs)) ??
     (await firstRefusal(retentionRules, facts)) ??
     (await findMissingPrivilege(facts));
+  const unchecked = distinct(api.unchecked ?? []);
+  const isComplete = retention !== null && facts.unread === undefined && unchecked.length === 0;
+  const findings = [
+    ...(await describeChange(facts, retention, node, overriddenNodes[0])),
+    ...(overriddenNodes.length > 0
+      ? [messages.overridesNodes.finding({ nodes: formatNameList(overriddenNodes, 6) })]
+      : []),
+    ...rivals.map(({ id }) => messages.otherJob.finding({ other: id })),
+    ...(isExact ? [] : [messages.inexact.finding()]),
+    ...(facts.unread === undefined || facts.unread === blocker
+      ? []
+      : [explain(checkMessages.backupsUnchecked.finding(), facts.unread.message)]),
+    ...unchecked,
+    ...estimate.findings,
+  ];
   return {
     ...edit,
     change,
@@ -97,22 +123,15 @@ async function plan(probe: ClusterProbe, input: JobChange, nowMs: number): Promi
       guests,
       kept_ages: await listKeptAges(facts, retention, node, nowMs),
       other_jobs: rivals.map(({ id }) => id),
-      space_notes: estimate.notes,
+      space_notes: explanationsOf(estimate.findings),
       estimated_bytes: estimate.bytes,
       needs_approval: (await firstRefusal(unapprovedRules, facts)) !== null,
       blocker: blocker && { code: blocker.code, message: blocker.message },
       fingerprint: createHash('sha256').update(JSON.stringify(settings)).digest('hex'),
-      notes: [
-        ...(await describeChange(facts, retention, node, overriddenNodes[0])),
-        ...(overriddenNodes.length > 0
-          ? [messages.overridesNodes({ nodes: formatNameList(overriddenNodes, 6) })]
-          : []),
-        ...rivals.map(({ id }) => messages.otherJob({ other: id })),
-        ...(isExact ? [] : [messages.inexact()]),
-        ...(facts.unread === undefined || facts.unread === blocker ? [] : [facts.unread.message]),
-        ...(api.unchecked ?? []),
-        ...estimate.notes,
-      ],
+      notes: findings.map(({ explanation }) => explanation),
+      ranked_findings: worstFirst(
+        about({ kind: 'job', name: after.id }, [...pruningFindings(guests, isComplete), ...findings]),
+      ),
     },
   };
 }
@@ -180,26 +199,40 @@ async function describeChange(
   retention: string | null,
   node: string,
   overriddenNode: string | undefined,
-): Promise<string[]> {
+): Promise<ExplainedFinding[]> {
   const read = overriddenNode === undefined ? readWorstRetention : readRetention;
   const current = before && (await read(probe.api, before, overriddenNode ?? node));
   const storage = after.storage ?? backupJobStepMessages.defaultStorage();
-  const notes = before === undefined ? [backupJobStepMessages.willCreate({ job: after.id })] : [];
-  notes.push(backupJobStepMessages.jobSettings({ storage, schedule: after.schedule ?? '' }));
-  if (retention === null) notes.push(backupJobStepMessages.retentionUnknown({ storage }));
-  else if (!current || normalizeRetention(current) === retention) notes.push(messages.applies({ retention }));
-  else notes.push(messages.changes({ before: normalizeRetention(current), after: retention }));
+  const findings: ExplainedFinding[] =
+    before === undefined ? [backupJobStepMessages.willCreate.finding({ job: after.id })] : [];
+  findings.push(backupJobStepMessages.jobSettings.finding({ storage, schedule: after.schedule ?? '' }));
+  if (retention === null) findings.push(backupJobStepMessages.retentionUnknown.finding({ storage }));
+  else if (!current || normalizeRetention(current) === retention)
+    findings.push(messages.applies.finding({ retention, rules: describeRetention(retention) }));
+  else
+    findings.push(
+      messages.changes.finding({
+        before: normalizeRetention(current),
+        after: retention,
+        from: describeRetention(current),
+        rules: describeRetention(retention),
+      }),
+    );
   const joining = added.filter((guest) => includesGuest(after, guest));
-  if (joining.length > 0) notes.push(messages.willAdd({ guests: listLabels(joining) }));
+  if (joining.length > 0) findings.push(messages.willAdd.finding({ guests: listLabels(joining) }));
   const away = members.filter(
     (guest) => !includesGuest(after, guest) && prunings.some(({ backupsOf }) => backupsOf(guest).length > 0),
   );
   if (away.length > 0)
-    notes.push(
-      messages.prunesOnReturn({ guests: listLabels(away), count: away.length, node: after.node ?? '' }),
+    findings.push(
+      messages.prunesOnReturn.finding({
+        guests: listLabels(away),
+        count: away.length,
+        node: after.node ?? '',
+      }),
     );
-  if (after.enabled === false) notes.push(messages.staysDisabled());
-  return [...notes, ...(await storageWarnings(probe, node, after.storage))];
+  if (after.enabled === false) findings.push(messages.staysDisabled.finding());
+  return [...findings, ...(await storageWarnings(probe, node, after.storage))];
 }
 
 function listLabels(guests: RetentionFacts['members']): string {

@@ -86,12 +86,12 @@ export const addToBackupJob = guestOperation(declaration, {
     return job === undefined ? unknownJob(options.job, jobs) : findBlocker(new ClusterProbe(api), guest, job);
   },
 
-  async notes(guest, _api, options, probe) {
+  async findings(guest, _api, options, probe) {
     const job = (await probe.backupJobs())?.find(({ id }) => id === options?.job);
     if (job === undefined) return [];
     return [
       ...(await describeRuns(probe, job, guest.node)),
-      messages.willAdd({ guest: guestLabel(guest), job: job.id }),
+      messages.willAdd.finding({ guest: guestLabel(guest), job: job.id }),
     ];
   },
 

@@ -1,8 +1,10 @@
+import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../contract/operate/guest/backup.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { readLogLines } from '../../../../pve/taskLog.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import { findSharedDirectory } from '../../guards/backups/findSharedDirectory.ts';
 import { readJob, unknownJob } from '../backupJobs/jobChecks.ts';
 import { findBackupLimit, mayExceedLimit, readCompression } from '../backupSettings.ts';
@@ -56,10 +58,10 @@ export const backup = guestOperation(declaration, {
   restartFailure: ({ mode }, { statusBefore }) =>
     mode === 'stop' && statusBefore === 'running' ? guestStepMessages.notRestartedAfterBackup() : null,
 
-  async notes(guest, api, options) {
+  async findings(guest, api, options) {
     const risk =
       options && options.protected !== true ? await findPruningRisk(api, guest, options.storage) : null;
-    return risk === null ? [] : [risk];
+    return risk === null ? [] : [explain(checkMessages.prunedByOthers.finding(), risk)];
   },
 
   async extraParams({ node }, { storage, at_limit: atLimit, job: id }, { api }) {

@@ -1,4 +1,5 @@
 import { joinSentences } from '../../../../base/text.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { defaultReplicationSchedule } from '../../../../contract/model/storage/replicationSchedule.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
@@ -29,7 +30,7 @@ interface Options {
  * @param startsSync whether the change can make the job run sooner
  */
 function jobHooks<Own extends Options>(
-  describe: (params: Own & { guest: string; job: string; before: string }) => string,
+  describe: (params: Own & { guest: string; job: string; before: string }) => ExplainedFinding,
   startsSync: (job: ReplicationState) => boolean,
   findBlocker: (
     job: ReplicationState,
@@ -47,7 +48,7 @@ function jobHooks<Own extends Options>(
       const checked = await checkJob(api, guest, options.target);
       return 'code' in checked ? checked : findBlocker(checked.job, api, options);
     },
-    async notes(guest: GuestSubject, api: ClusterApi, options: Own | undefined) {
+    async findings(guest: GuestSubject, api: ClusterApi, options: Own | undefined) {
       const job = options && (await findJob(api, guest, options.target));
       if (options === undefined || job === undefined) return [];
       const risk = startsSync(job) ? await findReplicaRisk(new ClusterProbe(api), guest, job) : null;
@@ -58,7 +59,9 @@ function jobHooks<Own extends Options>(
           job: job.id,
           before: job.schedule ?? defaultReplicationSchedule,
         }),
-        ...(risk === null ? [] : [joinSentences(risk.text, messages.willOverwrite())]),
+        ...(risk === null
+          ? []
+          : [explain(messages.willOverwrite.finding(), joinSentences(risk.text, messages.willOverwrite()))]),
       ];
     },
   };
@@ -75,7 +78,7 @@ export const syncReplication = guestOperation(declarations.syncReplication, {
   ...waitsForScheduler,
   // Proxmox accepts the call for a disabled job, and blocks it while the job is running.
   ...jobHooks<Options>(
-    messages.willSync,
+    messages.willSync.finding,
     () => true,
     async ({ id: job, target, disable, pid }, api) => {
       if (disable) return { code: 'job_disabled', message: messages.jobDisabled({ job }) };
@@ -90,7 +93,7 @@ export const syncReplication = guestOperation(declarations.syncReplication, {
 
 export const scheduleReplication = guestOperation(declarations.scheduleReplication, {
   ...jobHooks<Options & { readonly schedule: string }>(
-    messages.willReschedule,
+    messages.willReschedule.finding,
     ({ disable }) => !disable,
     (_job, api, { schedule }) => findScheduleBlocker(api, schedule),
   ),
@@ -102,7 +105,7 @@ export const scheduleReplication = guestOperation(declarations.scheduleReplicati
 });
 
 export const enableReplication = guestOperation(declarations.enableReplication, {
-  ...jobHooks<Options>(messages.willEnable, () => true),
+  ...jobHooks<Options>(messages.willEnable.finding, () => true),
   extraParams: withDigest,
   async isInDesiredState(guest, { target }, api) {
     const job = await findJob(api, guest, target);
@@ -111,7 +114,7 @@ export const enableReplication = guestOperation(declarations.enableReplication, 
 });
 
 export const disableReplication = guestOperation(declarations.disableReplication, {
-  ...jobHooks<Options>(messages.willDisable, () => false),
+  ...jobHooks<Options>(messages.willDisable.finding, () => false),
   extraParams: withDigest,
   async isInDesiredState(guest, { target }, api) {
     const job = await findJob(api, guest, target);

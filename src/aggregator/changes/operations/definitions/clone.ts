@@ -5,6 +5,7 @@ import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { findingsIn } from '../../findings/checkResult.ts';
 import { cloneSourceFindings } from '../../preflight/diskAccessFindings.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
 import { privilegeFindings } from '../../preflight/privilegeFindings.ts';
@@ -82,11 +83,9 @@ export const clone = guestOperation(declaration, {
     return missingPrivilege;
   },
 
-  async notes(_guest, _api, options, probe) {
+  async findings(_guest, _api, options, probe) {
     if (options?.newid === undefined) return [];
-    return reusedVmidFindings(Number(options.newid), await probe.backedUpVmids()).map(
-      ({ message }) => message,
-    );
+    return findingsIn(reusedVmidFindings(Number(options.newid), await probe.backedUpVmids()));
   },
   extraParams: async (_guest, { newid }, { reserveVmid }) => ({
     newid: await reserveVmid(newid === undefined ? undefined : Number(newid)),

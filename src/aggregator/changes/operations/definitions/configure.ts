@@ -2,6 +2,7 @@ import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { ConfigureOptions } from '../../../../contract/operate/configure.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { findingsIn } from '../../findings/checkResult.ts';
 import { deviceFindings } from '../../guest/deviceRules.ts';
 import { blockedChange, type PreparedChange } from '../../guest/preparedChange.ts';
 import { permissionFor } from '../../intentActor.ts';
@@ -31,10 +32,10 @@ export const configure: Operation<GuestSubject, ConfigureOptions> = {
 
   blocker: async (guest, options, api) => blockerOf(await prepare(guest, options, api)),
 
-  async notes(guest, api, options) {
+  async findings(guest, api, options) {
     if (options === undefined) return [];
     const { findings } = await prepare(guest, options, api);
-    return findings.filter(({ verdict }) => verdict === 'warning').map(({ message }) => message);
+    return findingsIn(findings.filter(({ verdict }) => verdict === 'warning'));
   },
 
   async call(guest, options, { api }) {

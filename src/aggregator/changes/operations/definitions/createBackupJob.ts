@@ -1,5 +1,6 @@
 import { deepEqual } from '../../../../base/deepEqual.ts';
 import { formatUtc } from '../../../../base/formatTime.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { createBackupJob as declaration } from '../../../../contract/operate/guest/backupJobs.ts';
 import type { GuestOperationOptions } from '../../../../contract/operate/guest/guestOperations.ts';
@@ -8,6 +9,7 @@ import { selectionOfJob } from '../../../../pve/backupSelection.ts';
 import { utcOffsetMs } from '../../../../pve/calendarEvent.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { describeRetention } from '../../findings/describeSetting.ts';
 import { jobIdOf, planNewRetentionCall, toNewJob } from '../../guards/backups/jobEdit.ts';
 import { includesGuest, readWorstRetention } from '../../guards/backups/jobRetention.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -47,17 +49,18 @@ export function isCreatedBy(job: BackupJobRecord, options: Options): boolean {
 }
 
 /** Names the next runs in the node's time zone, in which the schedule applies. */
-async function describeNextRuns(api: ClusterApi, node: string, schedule: string): Promise<string> {
+async function describeNextRuns(api: ClusterApi, node: string, schedule: string): Promise<ExplainedFinding> {
   const zone = (await readTimeZone(api, node)) ?? 'UTC';
   const times = (await readNextRuns(api, schedule)).map((atMs) =>
     formatUtc(atMs + utcOffsetMs(zone, atMs)).replace(' UTC', ''),
   );
-  return messages.nextRuns({ times: times.join(', '), zone });
+  return messages.nextRuns.finding({ times: times.join(', '), zone });
 }
 
-function describeSelection({ all, exclude, pool }: Options): string[] {
-  if (all === true) return [exclude === undefined ? messages.forAll() : messages.forAllExcept({ exclude })];
-  return pool === undefined ? [] : [messages.forPool({ pool })];
+function describeSelection({ all, exclude, pool }: Options): ExplainedFinding[] {
+  if (all === true)
+    return [exclude === undefined ? messages.forAll.finding() : messages.forAllExcept.finding({ exclude })];
+  return pool === undefined ? [] : [messages.forPool.finding({ pool })];
 }
 
 const firstGuest = guestOperation(declaration, {
@@ -85,7 +88,7 @@ const firstGuest = guestOperation(declaration, {
     return (await findScheduleBlocker(api, schedule)) ?? findStorageBlocker(probe, guest, storage);
   },
 
-  async notes(guest, api, options, probe) {
+  async findings(guest, api, options, probe) {
     if (options === undefined) return [];
     const { storage, schedule } = options;
     const job = jobIdOf(options);
@@ -94,13 +97,15 @@ const firstGuest = guestOperation(declaration, {
       existing !== undefined && (await readWorstRetention(api, existing, guest.node)) === keepAll;
     const retention = keepsAll ? keepAll : (options.retention ?? keepAll);
     return [
-      ...(existing ? [] : [messages.willCreate({ job })]),
-      messages.jobSettings({ storage, schedule }),
+      ...(existing ? [] : [messages.willCreate.finding({ job })]),
+      messages.jobSettings.finding({ storage, schedule }),
       await describeNextRuns(api, guest.node, schedule),
-      retention === keepAll ? messages.keepsAll({ storage }) : messages.prunes({ retention, storage }),
+      retention === keepAll
+        ? messages.keepsAll.finding({ storage })
+        : messages.prunes.finding({ retention, storage, rules: describeRetention(retention) }),
       ...describeSelection(options),
       ...(await storageWarnings(probe, guest.node, storage)),
-      messages.willAdd({ guest: guestLabel(guest), job }),
+      messages.willAdd.finding({ guest: guestLabel(guest), job }),
     ];
   },
 

@@ -1,3 +1,4 @@
+import { about, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import {
   enableBackupJob as declaration,
@@ -55,7 +56,7 @@ async function findRemovalBlocker(
     : null;
 }
 
-/** The operation that enables a job. Its notes name every guest whose backups resume. */
+/** The operation that enables a job. Its findings name every guest whose backups resume. */
 export const enableBackupJob = guestOperation(declaration, {
   ...editsBackupJob,
 
@@ -82,22 +83,26 @@ export const enableBackupJob = guestOperation(declaration, {
     return { code: 'not_in_job', message: messages.notSelected({ job: job.id, guest: guestLabel(guest) }) };
   },
 
-  async notes(guest, _api, options, probe) {
+  async findings(guest, _api, options, probe) {
     const job = (await probe.backupJobs())?.find(({ id }) => id === options?.job);
     if (job === undefined) return [];
     const without = parseVmidList(options?.without);
     const members = await listMembers(probe, job);
     const labels = members.flatMap((member) => (without.includes(member.vmid) ? [] : guestLabel(member)));
-    const notes = [
+    const findings = [
       ...members.flatMap((member) =>
-        without.includes(member.vmid) ? messages.willLeave({ guest: guestLabel(member) }) : [],
+        without.includes(member.vmid)
+          ? about(toGuestSubject(member), [messages.willLeave.finding({ guest: guestLabel(member) })])
+          : [],
       ),
-      messages.willEnable({ job: job.id, count: labels.length }),
+      messages.willEnable.finding({ job: job.id, count: labels.length }),
       ...(await describeRuns(probe, job, guest.node)),
     ];
     for (let start = 0; start < labels.length; start += guestsPerNote)
-      notes.push(messages.willResume({ guests: labels.slice(start, start + guestsPerNote).join(', ') }));
-    return notes;
+      findings.push(
+        messages.willResume.finding({ guests: labels.slice(start, start + guestsPerNote).join(', ') }),
+      );
+    return findings;
   },
 
   async extraParams(guest, options, { api }) {

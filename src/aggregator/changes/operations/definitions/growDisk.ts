@@ -2,15 +2,14 @@ import { formatBytes } from '../../../../base/format.ts';
 import { type GuestDisk, sizeGibOf } from '../../../../base/guestDisk.ts';
 import { gib } from '../../../../base/units.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
-import type { PlanFinding } from '../../../../contract/intent/plan.ts';
 import { growDisk as declaration } from '../../../../contract/operate/guest/growDisk.ts';
 import type { GuestOperationOptions } from '../../../../contract/operate/guest/guestOperations.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { blocked, type CheckResult, findingsIn } from '../../findings/checkResult.ts';
 import { hasSize } from '../../guest/existingDisk.ts';
 import { permissionFor } from '../../intentActor.ts';
 import { createBudgets } from '../../plan/budgets.ts';
 import { prepareChange } from '../../plan/makePlan.ts';
-import { blocked } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { describeDisk, readDisks } from '../guestDisks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
@@ -40,7 +39,7 @@ async function readFindings(
   guest: GuestSubject,
   { disk, size }: Options,
   api: ClusterApi,
-): Promise<readonly PlanFinding[]> {
+): Promise<readonly CheckResult[]> {
   // A document would add a disk that does not exist.
   if ((await readSizeGib(api, guest, disk)) === null)
     return [blocked('disk_unknown', messages.diskNotGrowable({ guest: guestLabel(guest), disk }))];
@@ -50,8 +49,8 @@ async function readFindings(
   return (await prepareChange(update, new ClusterProbe(api), createBudgets(), false)).findings;
 }
 
-const isBlocking = ({ verdict }: PlanFinding): boolean => verdict === 'blocked';
-const isWarning = ({ verdict }: PlanFinding): boolean => verdict === 'warning';
+const isBlocking = ({ verdict }: CheckResult): boolean => verdict === 'blocked';
+const isWarning = ({ verdict }: CheckResult): boolean => verdict === 'warning';
 
 /** The operation that enlarges a disk. Like any edit of a guest, it needs the permission to update it. */
 export const growDisk = guestOperation(declaration, {
@@ -68,15 +67,15 @@ export const growDisk = guestOperation(declaration, {
     (await readFindings(guest, options, api)).find(isBlocking) ??
     null,
 
-  async notes(guest, api, options) {
+  async findings(guest, api, options) {
     if (options === undefined) return [];
     const { disk, size } = options;
     const warnings = (await readFindings(guest, options, api)).filter(isWarning);
     const current = formatBytes(((await readSizeGib(api, guest, disk)) ?? 0) * gib);
     return [
-      messages.diskWillGrow({ disk, current, size }),
-      ...warnings.map(({ message }) => message),
-      ...(guest.kind === 'qemu' ? [messages.extendInsideVm()] : []),
+      messages.diskWillGrow.finding({ disk, current, size }),
+      ...findingsIn(warnings),
+      ...(guest.kind === 'qemu' ? [messages.extendInsideVm.finding()] : []),
     ];
   },
 

@@ -15,7 +15,7 @@ import { haStepMessages } from '../haStepMessages.ts';
 import { findMoveFailure } from '../moveResult.ts';
 import type { Operation, SentOperation, StepBlocker } from '../operation.ts';
 import { hasComment, resourceCommentBlocker } from './haComment.ts';
-import { migrate, migrationNotes } from './migrate.ts';
+import { migrate, migrationFindings } from './migrate.ts';
 import { withPreservedSecrets } from './preserveSecrets.ts';
 
 /** The operations that add, remove, configure and move HA resources. */
@@ -234,9 +234,9 @@ function haMoveOperation(
         ? { code: reasonCodes.guestDeleted, message: haStepMessages.guestNoLongerExists({ vmid }) }
         : migrate.blocker(guest, options, api);
     },
-    async notes({ vmid }, api, options) {
+    async findings({ vmid }, api, options) {
       const guest = command === 'migrate' ? await readGuestSubject(api, vmid) : null;
-      return guest === null ? [] : migrationNotes(guest, api, options);
+      return guest === null ? [] : migrationFindings(guest, api, options);
     },
     call: ({ sid }, { target }) => ({
       path: `/cluster/ha/resources/${sid}/${command}`,

@@ -1,5 +1,6 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { parseFlag } from '../../../../base/propertyString.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../../contract/intent/approvalRequest.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
@@ -10,6 +11,8 @@ import { summarize, toVerdict } from '../../../../ha/localResources/checkPlaceme
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { ClusterApi } from '../../clusterAccess.ts';
+import { asWarning } from '../../findings/checkResult.ts';
+import { checkMessages } from '../../findings/findingMessages.ts';
 import { volumeFindings } from '../../guards/guestData/volumeFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { applicabilityBlocker, guestOperation, lockRecoveryHint } from '../guestOperation.ts';
@@ -21,6 +24,7 @@ import { migrationCheckMessages } from '../migrationCheckMessages.ts';
 import { assessMigration, blockersOf, findingsOf, guestBlocker } from '../migrationTargets.ts';
 import { findMoveFailure, isLeftStopped, moveRecoveryHint } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
+import { toTargetFinding } from '../placementRisks.ts';
 import { isRiskOrUnknown, rankTargets } from '../targetRanking.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
@@ -80,7 +84,7 @@ export const migrate = guestOperation(declaration, {
       : null;
   },
 
-  notes: migrationNotes,
+  findings: migrationFindings,
   async extraParams(guest, { target }, { api }) {
     if (guest.kind !== 'qemu' || guest.status === 'stopped') return {};
     const check = await readMigrationCheck(api, guest);
@@ -139,19 +143,23 @@ async function needsConntrack(
 }
 
 /** Lists the risks of a migration that Proxmox would accept, such as an older CPU on the target. */
-export async function migrationNotes(
+export async function migrationFindings(
   guest: GuestSubject,
   api: ClusterApi,
   options: { readonly target: string; readonly storage?: string | undefined } | undefined,
-): Promise<string[]> {
+): Promise<ExplainedFinding[]> {
   if (options === undefined) return [];
   const probe = new ClusterProbe(api);
   const { targets } = await assessMigration(api, guest, { ...options, probe });
   const risks = targets.flatMap((target) => findingsOf(target)).filter(isRiskOrUnknown);
   const use = await readMigratedVolumeUse(probe, guest);
   return [
-    ...risks.map(({ text }) => text),
-    ...(use === null ? [] : volumeFindings(use, api).map(({ message }) => message)),
+    ...risks.map(toTargetFinding),
+    ...(use === null
+      ? []
+      : volumeFindings(use, api).map(
+          (result) => asWarning(result, checkMessages.targetData.finding()).finding,
+        )),
   ];
 }
 

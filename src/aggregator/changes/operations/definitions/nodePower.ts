@@ -1,4 +1,5 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { OperationOptions } from '../../../../contract/operate/operations.ts';
 import { orNull } from '../../../../http/orNull.ts';
@@ -52,7 +53,7 @@ function powerOff(
     taskTypes: [],
     timeoutMs,
     blocker: offlineBlocker,
-    async notes({ node }, api) {
+    async findings({ node }, api) {
       const probe = new ClusterProbe(api);
       const [facts, options] = await Promise.all([probe.facts(), readHaOptions(api)]);
       const isInMaintenance = facts.nodes.some(
@@ -62,11 +63,11 @@ function powerOff(
       const displaced = failsOver ? stoppedHaGuests(facts, node) : [];
       const running = await readRunningGuests(probe, node);
       return [
-        ...(await ownNodeNotes(api, running)),
-        ...bootWarnings(await readBootGuests(probe, node), node).map(({ text }) => text),
+        ...(await ownNodeFindings(api, running)),
+        ...bootWarnings(await readBootGuests(probe, node), node).map(({ finding }) => finding),
         ...(displaced.length === 0
           ? []
-          : [outageMessages.stoppedGuestsFailOver({ node, guests: formatGuests(displaced) })]),
+          : [outageMessages.stoppedGuestsFailOver.finding({ node, guests: formatGuests(displaced) })]),
       ];
     },
     call: (node) => call(node, 'status', { command }),
@@ -96,14 +97,14 @@ export const wakeNode: Operation<NodeSubject, OperationOptions<'wake_node'>> = {
   call: (node) => call(node, 'wakeonlan'),
 };
 
-async function ownNodeNotes(
+async function ownNodeFindings(
   api: ClusterApi,
   running: readonly (GuestFacts & GuestAddress)[],
-): Promise<string[]> {
-  const notes: string[] = [];
+): Promise<ExplainedFinding[]> {
+  const findings: ExplainedFinding[] = [];
   await forEachBounded(running, maxConcurrentReads, async (guest) => {
     if ((await orNull(ownGuestBlocker(api, guest))) !== null)
-      notes.push(preflightMessages.ownNode({ guest: guestLabel(guest) }));
+      findings.push(preflightMessages.ownNode.finding({ guest: guestLabel(guest) }));
   });
-  return notes;
+  return findings;
 }

@@ -1,5 +1,6 @@
 import { parsePropertyString } from '../../../../base/propertyString.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import * as declarations from '../../../../contract/operate/guest/power.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -7,7 +8,7 @@ import type { ClusterApi } from '../../clusterAccess.ts';
 import { readPastNodeTime } from '../../clusterTime.ts';
 import { haSid } from '../../preflight/haConsequences.ts';
 import { preflightMessages } from '../../preflight/preflightMessages.ts';
-import { startFindings } from '../../preflight/startFindings.ts';
+import { startFindings, toStartWarning } from '../../preflight/startFindings.ts';
 import { ClusterProbe, readGuestConfig } from '../../probe/clusterProbe.ts';
 import { findFailedHaTask, startTaskTypes } from '../../tasks/haTasks.ts';
 import { listRecentTasks, listRunningTasks } from '../../tasks/listTasks.ts';
@@ -103,8 +104,9 @@ async function startBlocker(guest: GuestSubject, api: ClusterApi): Promise<StepB
   };
 }
 
-async function startNotes(guest: GuestSubject, api: ClusterApi): Promise<string[]> {
-  return (await startFindings(new ClusterProbe(api), guest)).map(({ message }) => message);
+async function startObstacles(guest: GuestSubject, api: ClusterApi): Promise<ExplainedFinding[]> {
+  const results = await startFindings(new ClusterProbe(api), guest);
+  return results.map((result) => toStartWarning(result, guest.status !== 'stopped').finding);
 }
 
 export const start = guestOperation(declarations.start, {
@@ -128,7 +130,7 @@ export const start = guestOperation(declarations.start, {
       ? { code: 'guest_paused', message: guestStepMessages.pausedCannotStart({ guest: guestLabel(guest) }) }
       : (applicabilityBlocker(declarations.start, guest) ?? startBlocker(guest, api));
   },
-  notes: startNotes,
+  findings: startObstacles,
 });
 
 export const shutdown = guestOperation(declarations.shutdown, {
@@ -172,28 +174,28 @@ export const stop = guestOperation(declarations.stop, {
 async function quorumRisk(
   guest: GuestSubject,
   api: ClusterApi,
-): Promise<{ readonly isMinority: boolean; readonly message: string } | null> {
+): Promise<{ readonly isMinority: boolean; readonly finding: ExplainedFinding } | null> {
   if (!api.onlyMyGuests) return null;
   const nodes = await pveApi.nodes.readAll(api);
   const offline = nodes.filter(({ status }) => status === 'offline').length;
   if (2 * offline < nodes.length) return null;
-  const message = guestStepMessages.rebootWithoutQuorum({
+  const finding = guestStepMessages.rebootWithoutQuorum.finding({
     offline,
     total: nodes.length,
     guest: guestLabel(guest),
   });
-  return { isMinority: 2 * offline > nodes.length, message };
+  return { isMinority: 2 * offline > nodes.length, finding };
 }
 
 export const reboot = guestOperation(declarations.reboot, {
   async blocker(guest, _options, api) {
     const risk = await quorumRisk(guest, api);
-    if (risk?.isMinority) return { code: 'no_quorum', message: risk.message };
+    if (risk?.isMinority) return { code: 'no_quorum', message: risk.finding.explanation };
     return applicabilityBlocker(declarations.reboot, guest) ?? startBlocker(guest, api);
   },
-  async notes(guest, api) {
+  async findings(guest, api) {
     const risk = await quorumRisk(guest, api);
-    return [...(risk === null ? [] : [risk.message]), ...(await startNotes(guest, api))];
+    return [...(risk === null ? [] : [risk.finding]), ...(await startObstacles(guest, api))];
   },
   recoveryHint: (guest) => (isStopped(guest) ? guestStepMessages.startAfterFailedReboot() : null),
   isInDesiredState: (guest, _options, _api, sent) =>

@@ -87,16 +87,17 @@ export const protectBackups = guestOperation(declaration, {
       : { code: 'owner_unknown', message: messages.ownersUnknown({ storage }) };
   },
 
-  async notes(guest, api, options) {
+  async findings(guest, api, options) {
     if (options === undefined) return [];
     const { storage, backup } = options;
-    if (backup !== undefined) return [messages.willProtectOne({ backup }), messages.lastingEffect()];
+    if (backup !== undefined)
+      return [messages.willProtectOne.finding({ backup }), messages.lastingEffect.finding()];
     const { guests } = await search(api, guest, storage);
     return [
       ...guests.map((own) =>
-        messages.willProtect({ storage, count: own.length, guest: guestLabel(own[0] ?? guest) }),
+        messages.willProtect.finding({ storage, count: own.length, guest: guestLabel(own[0] ?? guest) }),
       ),
-      messages.lastingEffect(),
+      messages.lastingEffect.finding(),
     ];
   },
 

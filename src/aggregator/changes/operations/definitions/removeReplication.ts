@@ -1,6 +1,7 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { shellLine } from '../../../../base/shellLine.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import * as declarations from '../../../../contract/operate/guest/replication.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
@@ -44,8 +45,14 @@ async function removalBlocker(
 }
 
 /** @param describe says what will change */
-function notesOf(describe: (params: { guest: string; job: string; target: string }) => string) {
-  return async (guest: GuestSubject, api: ClusterApi, options: Options | undefined): Promise<string[]> => {
+function findingsFrom(
+  describe: (params: { guest: string; job: string; target: string }) => ExplainedFinding,
+) {
+  return async (
+    guest: GuestSubject,
+    api: ClusterApi,
+    options: Options | undefined,
+  ): Promise<ExplainedFinding[]> => {
     const job = options && (await findJob(api, guest, options.target));
     return job === undefined ? [] : [describe({ guest: guestLabel(guest), job: job.id, target: job.target })];
   };
@@ -68,7 +75,7 @@ const removalHooks = {
 
 export const removeReplication = guestOperation(declarations.removeReplication, {
   ...removalHooks,
-  notes: notesOf(messages.willRemove),
+  findings: findingsFrom(messages.willRemove.finding),
   blocker: removalBlocker,
   isInDesiredState: async (guest, { target }, api) => (await findJob(api, guest, target)) === undefined,
   pathValues: async (guest, { target }, { api }) => ({ job: (await requireJob(api, guest, target)).id }),
@@ -95,7 +102,7 @@ function describeLeftovers(target: string, volumes: readonly string[]): string {
 
 export const repairReplication = guestOperation(declarations.repairReplication, {
   ...removalHooks,
-  notes: notesOf(messages.willRepair),
+  findings: findingsFrom(messages.willRepair.finding),
 
   async blocker(guest, options, api) {
     const plan =

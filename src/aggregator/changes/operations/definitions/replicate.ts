@@ -54,12 +54,17 @@ export const replicate = guestOperation(declaration, {
     return schedule === undefined ? null : findScheduleBlocker(api, schedule);
   },
 
-  async notes(guest, _api, options, probe) {
+  async findings(guest, _api, options, probe) {
     const plan = options && (await checkTarget(probe, guest, options.target));
     if (options === undefined || plan === undefined || 'code' in plan) return [];
     const { target, schedule = defaultReplicationSchedule } = options;
     return [
-      messages.willReplicate({ guest: guestLabel(guest), target, schedule, size: formatBytes(plan.bytes) }),
+      messages.willReplicate.finding({
+        guest: guestLabel(guest),
+        target,
+        schedule,
+        size: formatBytes(plan.bytes),
+      }),
       ...plan.warnings,
     ];
   },
@@ -93,7 +98,7 @@ export const replicate = guestOperation(declaration, {
             plan.freeBytes === null ? null : messages.targetChoice({ free: formatBytes(plan.freeBytes) });
           choices.push({
             value,
-            detail: plan.warnings[0] ?? free,
+            detail: plan.warnings[0]?.explanation ?? free,
             hasWarning: plan.warnings.length > 0,
             unavailableReason: null,
           });

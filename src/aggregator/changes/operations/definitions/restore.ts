@@ -2,6 +2,7 @@ import { joinSentences } from '../../../../base/text.ts';
 import type { RestoreOptions } from '../../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
+import { findingsIn } from '../../findings/checkResult.ts';
 import { firstBlocker } from '../../preflight/findings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { isVmidFree } from '../../probe/vmidAvailability.ts';
@@ -66,12 +67,12 @@ export const restore: Operation<NewGuestSubject, RestoreOptions> = {
     return firstBlocker(await newGuestFindings({ backup, target, probe, users }, options));
   },
 
-  async notes({ vmid, node }, api, options, probe) {
+  async findings({ vmid, node }, api, options, probe) {
     if (options === undefined || options.keep_mac_addresses !== undefined) return [];
     const backup = await inspectBackup(api, probe, node, options.backup);
     if ('code' in backup) return [];
     const { findings } = await chooseMacs({ backup, vmid, requested: undefined }, probe);
-    return findings.map(({ message }) => message);
+    return findingsIn(findings);
   },
 
   async call({ vmid, node }, options, { api, saveChoice }) {

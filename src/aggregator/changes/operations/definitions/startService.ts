@@ -52,11 +52,11 @@ export const startService: Operation<NodeSubject, OperationOptions<'start_servic
       ? { code: 'service_disabled', message: messages.serviceDisabled({ node, service }) }
       : null;
   },
-  notes: async (_node, _api, options) =>
+  findings: async (_node, _api, options) =>
     options?.service === 'pve-firewall'
-      ? [messages.firewallNote()]
+      ? [messages.firewallNote.finding()]
       : options?.service === 'lxcfs'
-        ? [messages.lxcfsNote()]
+        ? [messages.lxcfsNote.finding()]
         : [],
   // After repeated crashes, systemd refuses to start an OSD. The API cannot reset that.
   rootCommands: async (own, _node, { service }) =>

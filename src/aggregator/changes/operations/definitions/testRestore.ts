@@ -12,7 +12,7 @@ import { type NewGuestSubject, restore } from './restore.ts';
 /** Restores a backup as a disconnected copy, which it then starts and stops. The original guest gets no call. */
 export const testRestore: Operation<NewGuestSubject, TestRestoreOptions> = {
   ...restore,
-  notes: async () => [],
+  findings: async () => [],
   recoveryHint: () => null,
   async blocker({ vmid, node }, options, api, users = []) {
     if (options.delete_copy === true && options.drill !== undefined)

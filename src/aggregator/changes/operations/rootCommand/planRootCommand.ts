@@ -1,6 +1,8 @@
 import type { Clock } from '../../../../base/clock.ts';
 import { deepEqual } from '../../../../base/deepEqual.ts';
 import { redactText } from '../../../../base/redact.ts';
+import { worstFirst } from '../../../../contract/finding.ts';
+import { distinct, type ExplainedFinding, explanationsOf } from '../../../../contract/findingCatalog.ts';
 import { mayHaveConsequences } from '../../../../contract/operate/consequences.ts';
 import type { OperationStep, RootCommand, StepCheck } from '../../../../contract/operate/operationRoutes.ts';
 import { operations } from '../../../../contract/operate/operations.ts';
@@ -8,6 +10,7 @@ import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import type { IntentCluster } from '../../clusterAccess.ts';
 import type { Previewer } from '../../consequences/proposal.ts';
+import { findingsIn } from '../../findings/checkResult.ts';
 import type { IntentActor } from '../../intentActor.ts';
 import type { IntentSettings } from '../../intentSettings.ts';
 import { ClusterProbe } from '../../probe/clusterProbe.ts';
@@ -41,7 +44,7 @@ const rootSettings: IntentSettings = {
 /** Returns a read-only cluster whose checks assume that `root` makes the change. */
 export function asRoot(
   cluster: IntentCluster,
-  unchecked = new Set<string>(),
+  unchecked: ExplainedFinding[] = [],
   jobEdit = new PlannedJobEdit(),
 ): IntentCluster {
   const get = async (path: string, timeoutMs?: number): Promise<unknown> => {
@@ -49,7 +52,7 @@ export function asRoot(
       return jobEdit.applyTo(path, await cluster.api.get(path, timeoutMs));
     } catch (error) {
       if (error instanceof HttpFailure && error.httpStatus === 403)
-        unchecked.add(messages.readDenied({ path: path.replace(/\?.*/, '') }));
+        unchecked.push(messages.readDenied.finding({ path: path.replace(/\?.*/, '') }));
       throw error;
     }
   };
@@ -68,7 +71,7 @@ export async function planRootCommand(
   preview: Previewer | undefined,
 ): Promise<RootCommand> {
   requireCombinable(steps);
-  const unchecked = new Set(preview ? [] : [messages.noStore()]);
+  const unchecked = preview ? [] : [messages.noStore.finding()];
   const jobEdit = new PlannedJobEdit();
   const cluster = asRoot(source, unchecked, jobEdit);
   const { api } = cluster;
@@ -132,7 +135,13 @@ export async function planRootCommand(
     command: lines.join(' && '),
     node: online.find((name) => name === ownNode) ?? online[0] ?? ownNode,
     notes: [...new Set(notes)].map(redactText),
-    unchecked: [...unchecked],
+    unchecked: explanationsOf(unchecked),
+    ranked_findings: worstFirst([
+      ...results.flatMap((result) => (result.verdict === 'ready' ? (result.ranked_findings ?? []) : [])),
+      ...(predicted ? findingsIn([...predicted.consequences, ...predicted.ha]) : []),
+      ...distinct(unchecked),
+      messages.runNow.finding(),
+    ]),
     results,
   };
 }
