@@ -15,7 +15,7 @@ import type { ChangeRequest, ServiceClient } from './proxmoxCallCases.ts';
 type ChangeName = OperationName | IntentOp | `approved ${(typeof allRequestActions)[number]}`;
 
 /** The rank of the mildest preview of each change. It is `information` for all others. */
-export const ordinaryRanks: Readonly<Partial<Record<ChangeName, FindingRank>>> = {
+const ordinaryRanks: Readonly<Partial<Record<ChangeName, FindingRank>>> = {
   delete: 'loses_data',
   delete_snapshot: 'loses_data',
   remove_replication: 'loses_data',
@@ -27,6 +27,7 @@ export const ordinaryRanks: Readonly<Partial<Record<ChangeName, FindingRank>>> =
   'approved repair_replication': 'loses_data',
   'approved delete_volumes': 'loses_data',
   'approved delete_copies': 'loses_data',
+  configure: 'outage',
   shutdown: 'outage',
   stop: 'outage',
   reboot: 'outage',
@@ -42,7 +43,13 @@ export const ordinaryRanks: Readonly<Partial<Record<ChangeName, FindingRank>>> =
   disable_replication: 'weakens_protection',
   remove_from_backup_job: 'weakens_protection',
   'approved confirm_guest': 'weakens_protection',
+  'approved set_retention': 'later',
 };
+
+/** Returns the rank that the mildest preview of a change must have. */
+export function ordinaryRank(name: string): FindingRank {
+  return ordinaryRanks[name as ChangeName] ?? 'information';
+}
 
 interface Body {
   readonly cluster?: string;

@@ -20,7 +20,7 @@ import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
 import { type AuditedCall, auditedCalls, missingParameters } from './auditedCalls.ts';
 import { eventually, until } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
-import { ordinaryRanks, readPreviews } from './previewedFindings.ts';
+import { ordinaryRank, readPreviews } from './previewedFindings.ts';
 import {
   applyRequest,
   approvedRequest,
@@ -266,7 +266,7 @@ class WriteExerciser {
       const options = { backup, drill: { start: true, order: 0, delay_seconds: 0 } };
       return { operation: 'test_restore', vmid: this.#nextVmid++, node: 'pve1', options };
     });
-    await this.#operate('lab', steps);
+    await this.#complete(runRequest(this.#service, steps), 'drill');
     const action = 'delete_copies';
     const { body } = await this.#service.request('tom', 'GET', `/intent/deletion-requests?action=${action}`);
     const [{ id, name }] = body.requests as unknown as [{ id: number; name: string }];
@@ -374,11 +374,10 @@ class WriteExerciser {
     return putGuest(worldOf(this.#service, 'lab'), { vmid: this.#nextVmid++, node: 'pve1', ...spec }).vmid;
   }
 
-  #operate(cluster: string, steps: readonly OperationStep[]): Promise<void> {
-    return this.#complete(
-      runRequest(this.#service, steps, { cluster }),
-      steps.map(({ operation }) => operation).join(),
-    );
+  /** Each step is a run of its own, so that its preview sees the result of the one before. */
+  async #operate(cluster: string, steps: readonly OperationStep[]): Promise<void> {
+    for (const step of steps)
+      await this.#complete(runRequest(this.#service, [step], { cluster }), step.operation);
   }
 
   async #complete(changeRequest: ChangeRequest, name: string): Promise<void> {
@@ -424,18 +423,6 @@ describe('the write calls that Proxmox receives', () => {
   });
 
   it('follow a preview with the ranked findings of each change', () => {
-    if (process.env.DUMP)
-      for (const [n, f] of exerciser.previews)
-        console.log(
-          'DUMP',
-          n,
-          f
-            .map(
-              (x) =>
-                `[${x.rank.slice(0, 4)}] ${x.subject?.name} ${x.subject?.setting ?? ''}> ${x.label}: ${x.value}`,
-            )
-            .join(' | '),
-        );
     const ranks: readonly string[] = findingRanks;
     const mildestOf = (name: string) => {
       const worst: string[] = exerciser.previews.flatMap(([each, [first]]) =>
@@ -444,10 +431,10 @@ describe('the write calls that Proxmox receives', () => {
       return worst.includes('none') ? 'none' : ranks.findLast((rank) => worst.includes(rank));
     };
     const names = [...exerciser.performed];
-    assert.deepEqual(Object.fromEntries(names.map((name) => [name, mildestOf(name)])), {
-      ...Object.fromEntries(names.map((name) => [name, 'information'])),
-      ...ordinaryRanks,
-    });
+    assert.deepEqual(
+      Object.fromEntries(names.map((name) => [name, mildestOf(name)])),
+      Object.fromEntries(names.map((name) => [name, ordinaryRank(name)])),
+    );
   });
 
   it('overwrite a guest only for the two approved restores', () => {

@@ -12,7 +12,17 @@ import { deviceNames, settingMessages as messages, settingNames } from './settin
 
 const namesByKey = new Map(Object.entries(settingNames));
 const mibKeys = ['memory', 'balloon', 'swap'];
-const flagKeys = ['onboot', 'protection', 'agent', 'numa', 'tablet', 'unprivileged', 'template', 'ciupgrade'];
+const flagKeys = [
+  'onboot',
+  'protection',
+  'agent',
+  'numa',
+  'tablet',
+  'unprivileged',
+  'template',
+  'ciupgrade',
+  'full',
+];
 /** Their values are too long for a preview, or may be private. */
 const opaqueKeys = ['description', 'sshkeys', 'cipassword', 'password', 'smbios1', 'meta', 'env'];
 const maxValueLength = 60;

@@ -55,7 +55,7 @@ export const settingNames = defineMessages('settingName', {
   cicustom: 'Cloud-init snippet',
   password: 'Password',
   rootfs: 'Root disk',
-  vmid: 'VMID',
+  full: 'Full clone',
   ha: 'HA',
   status: 'Power',
 });

@@ -239,7 +239,7 @@ export async function toStepCheck(
   // A guest that stays down, or a risk for the cluster, is worse than the outage that the user has asked for.
   const rank = (risks: readonly Finding[]): Finding[] =>
     worstFirst(
-      about(subjectOf(subject), [
+      about(subjectOf(name, subject, options), [
         ...risks,
         ...(stops ?? []),
         ...(main ?? []),

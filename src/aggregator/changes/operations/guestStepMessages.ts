@@ -42,7 +42,7 @@ export const guestStepMessages = defineFindings('guestStep', {
   noGrowableDisks: 'The guest has no disk that Proxmox can grow.',
   diskWillGrow: informs(
     'Disk {disk}',
-    '{current} → {size} GiB',
+    '{current} → {size} GiB, and cannot shrink again',
     '{disk} will grow from {current} to {size} GiB.',
   ),
   sizeChoice: '{size}, which is {added} more',

@@ -57,13 +57,15 @@ const powersOff =
 
 /** A requested state other than `started` stops a running guest, or takes it out of HA's care. */
 const setsHaState =
-  (otherwise: { finding(): Finding }): MainEffects =>
+  (otherwise: { finding(params: { state: string }): Finding }): MainEffects =>
   async (step) => {
     const { state } = step.options;
     if (state === 'ignored') return [messages.leavesHa.finding()];
     const stops = (state === 'stopped' || state === 'disabled') && (await mayBeRunning(step));
     return [
-      stops ? haEffectMessages.stops.finding({ guest: subjectOf(step.subject).name }) : otherwise.finding(),
+      stops
+        ? haEffectMessages.stops.finding({ guest: step.subject.name ?? '' })
+        : otherwise.finding({ state: step.text('state') }),
     ];
   };
 
@@ -108,7 +110,7 @@ const mainEffects: Readonly<Record<OperationName, MainEffects>> = {
     messages.movesDisk.finding({ disk: text('disk'), storage: text('storage') }),
     (options.keep_original === true ? messages.originalKept : messages.originalDeleted).finding(),
   ],
-  grow_disk: always(messages.cannotShrink),
+  grow_disk: ownFindings,
   replicate: ownFindings,
   sync_replication: ownFindings,
   schedule_replication: ownFindings,
@@ -130,7 +132,7 @@ const mainEffects: Readonly<Record<OperationName, MainEffects>> = {
   start_service: ({ text }) => [messages.startsService.finding({ service: text('service') })],
   add_to_ha: setsHaState(messages.joinsHa),
   remove_from_ha: always(messages.leavesHa),
-  set_ha_state: setsHaState(messages.changesHa),
+  set_ha_state: setsHaState(messages.setsHaState),
   change_ha_resource: always(messages.changesHa),
   migrate_with_ha: migrates(false),
   relocate_with_ha: migrates(true),
@@ -168,8 +170,17 @@ export async function readMainEffects(
   return mainEffects[name]({ subject, options, probe, text: (option) => String(options[option] ?? '') });
 }
 
-/** Returns the subject of a step's findings. */
-export function subjectOf({ kind, vmid, node, name, target }: Subject): FindingSubject {
+/** Returns the subject of a step's findings; `null` if it acts on the cluster. */
+export function subjectOf(
+  operation: OperationName,
+  { kind, vmid, node, name }: Subject,
+  options: unknown,
+): FindingSubject | null {
   if (vmid !== null) return toGuestSubject({ kind, vmid, name });
-  return node === null ? { kind: 'ha', name: name ?? target } : { kind: 'node', name: node };
+  const type = operations[operation].subject;
+  const named =
+    type === 'job' || type === 'storage' ? (options as OptionValues | undefined)?.[type] : undefined;
+  if (typeof named === 'string') return { kind: type === 'job' ? type : 'storage', name: named };
+  if (type === 'node' && node !== null) return { kind: type, name: node };
+  return (type === 'group' || type === 'rule') && name !== null ? { kind: 'ha', name } : null;
 }

@@ -5,6 +5,9 @@ import { type CheckedEntry, findingsIn, toReleased } from '../findings/checkResu
 import { describeSetting } from '../findings/describeSetting.ts';
 import { effectMessages, lossMessages } from '../findings/findingMessages.ts';
 
+/** The subject and the main effect of a creation already say these. */
+const addressKeys = ['vmid', 'newid', 'target', 'name', 'hostname'];
+
 /** Returns an entry as a plan's reply has it. An entry that is blocked or unchanged has no effects of its own. */
 export function toPlanVerdict({ loss, ...entry }: CheckedEntry): PlanVerdict {
   const { vmid, name, findings, ha } = entry;
@@ -21,7 +24,9 @@ export function toPlanVerdict({ loss, ...entry }: CheckedEntry): PlanVerdict {
 
 function ownEffects({ op, node, vmid, changes }: CheckedEntry, loss: Finding | undefined): Finding[] {
   if (op === 'delete') return [loss ?? lossMessages.guest.finding()];
-  const settings = changes.map(({ key, before, after }) => describeSetting(key, before, after));
+  const settings = changes
+    .filter(({ key }) => op !== 'create' || !addressKeys.includes(key))
+    .map(({ key, before, after }) => describeSetting(key, before, after));
   if (op !== 'create') return settings;
   const created =
     vmid === null || node === null

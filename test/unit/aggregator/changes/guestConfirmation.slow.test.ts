@@ -117,13 +117,21 @@ describe('the confirmation of a guest', () => {
       const blocker = await retentionBlocker();
       assert.equal(blocker?.code, 'other_guest_backups');
       assert.ok(blocker.message.includes(advice));
-      const plan = JSON.stringify(await planFor(site, { source: 'sim', target: 'sim' }));
+      const recovery = await planFor(site, { source: 'sim', target: 'sim' });
+      assert.ok(
+        recovery.ranked_findings?.some(
+          ({ subject, rank }) => subject?.vmid === vmid && rank !== 'information',
+        ),
+      );
+      const plan = JSON.stringify(recovery);
+      assert.doesNotMatch(plan, /"finding":/);
       const guest = guestLabel({ kind, vmid });
       assert.ok(plan.includes(guestRecoveryMessages.mayBeSameGuest({ guest })), plan);
 
       const shown = await preview();
       assert.partialDeepStrictEqual(shown, { backup_count: 2, needs_approval: true });
       assert.equal(shown.notes[0], messages.permitsPruning());
+      assert.equal(shown.ranked_findings?.[0]?.rank, 'weakens_protection');
       assert.equal(await refusalOf(site.send('POST', path, body)), 'needs_approval');
       await confirmByRequest();
       assert.ok((await journal()).includes('deletion_request_execute'));

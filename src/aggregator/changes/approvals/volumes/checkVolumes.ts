@@ -15,7 +15,7 @@ import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { findMissingPrivilege, judgeVolume, type Offer } from '../../space/judgeVolume.ts';
 import { subjectDeclarations } from '../subjectDeclarations.ts';
 import { checkCopy } from './drillCopies.ts';
-import { volumeLosses } from './volumeLosses.ts';
+import { type OwnedVolume, readBackupOwner, volumeLosses } from './volumeLosses.ts';
 import { volumeRequestMessages as messages } from './volumeRequestMessages.ts';
 
 /** Checks the volumes of a request against the live cluster. */
@@ -73,20 +73,21 @@ export function withRowCheck<Result>(
   nowMs: number,
   work: (
     check: (row: RequestVolume) => Promise<Offer | GuestAddress | string | typeof alreadyGone>,
+    scan: StorageScan | null,
   ) => Promise<Result>,
 ): Promise<Result> {
   const { name: storage, node } = record;
   return record.kind === 'drill'
-    ? work((row) => checkCopy(cluster, row, nowMs))
+    ? work((row) => checkCopy(cluster, row, nowMs), null)
     : scanStorage(cluster, { storage, node }, nowMs, (scan) =>
-        work((row) => checkRow({ ...scan, requested: record.volumes }, row)),
+        work((row) => checkRow({ ...scan, requested: record.volumes }, row), scan),
       );
 }
 
 function listObstacles(record: VolumeRequestRecord, cluster: IntentCluster, nowMs: number) {
-  return withRowCheck(record, cluster, nowMs, async (check) => {
+  return withRowCheck(record, cluster, nowMs, async (check, scan) => {
     const obstacles: { readonly id: string; readonly finding: ExplainedFinding }[] = [];
-    const deletable: RequestVolume[] = [];
+    const deletable: OwnedVolume[] = [];
     let goneCount = 0;
     for (const row of record.volumes) {
       const { volume } = row;
@@ -94,7 +95,7 @@ function listObstacles(record: VolumeRequestRecord, cluster: IntentCluster, nowM
       if (reason === alreadyGone) goneCount += 1;
       else if (typeof reason === 'string')
         obstacles.push({ id: volume, finding: messages.cannotDelete.finding({ volume, reason }) });
-      else deletable.push(row);
+      else deletable.push({ ...row, owner: scan && (await readBackupOwner(scan, volume)) });
     }
     const isBlocked =
       obstacles.length + goneCount === record.volumes.length && (obstacles.length > 0 || goneCount === 0);
