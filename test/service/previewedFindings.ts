@@ -42,7 +42,6 @@ const ordinaryRanks: Readonly<Partial<Record<ChangeName, FindingRank>>> = {
   delete_ha_rule: 'weakens_protection',
   disable_replication: 'weakens_protection',
   remove_from_backup_job: 'weakens_protection',
-  'approved confirm_guest': 'weakens_protection',
   'approved set_retention': 'later',
 };
 

@@ -31,6 +31,9 @@ import {
   worldOf,
 } from './proxmoxCallCases.ts';
 
+/** The confirmation of a guest writes only to the store. */
+const sendingActions = allRequestActions.filter((action) => action !== 'confirm_guest');
+
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
 function maySend({ sends = [], requires, requiresWithHa, settingsOf }: AuditedCall, name: string): boolean {
@@ -418,7 +421,7 @@ describe('the write calls that Proxmox receives', () => {
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
     assert.deepEqual(
       [...exerciser.performed].sort(),
-      [...operationNames, ...intentOps, ...allRequestActions.map((action) => `approved ${action}`)].sort(),
+      [...operationNames, ...intentOps, ...sendingActions.map((action) => `approved ${action}`)].sort(),
     );
   });
 

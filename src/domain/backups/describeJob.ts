@@ -5,7 +5,7 @@ import { keepCounts } from '../../contract/operate/retention.ts';
 /** Writes the settings of a backup job in plain words. */
 
 const messages = defineMessages('jobSettings', {
-  all: 'all',
+  all: 'all backups',
   last: 'last {count}',
   periodic: '{count} {period}',
   daily: 'Daily at {time}',

@@ -31,7 +31,9 @@ describe('the message catalogs', () => {
   });
 
   it('leave the naming of guests to guestLabel', () => {
-    const offenders = messages().filter(({ template }) => /\b(?:guest|VM|CT) \{vmid\}/i.test(template));
+    const offenders = messages().filter(({ template }) =>
+      /(?<![\w-])(?:guest|VM|CT) \{vmid\}/i.test(template),
+    );
     assert.deepEqual(
       offenders.map(({ code }) => code),
       [],

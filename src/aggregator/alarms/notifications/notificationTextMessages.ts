@@ -54,8 +54,8 @@ export const notificationTextMessages = defineMessages('notificationText', {
 
   destroyWaiting: 'Request {id} to destroy {guest} is waiting for approval',
   confirmationWaiting:
-    'Request {id} to confirm that guest {vmid} is the same as before is waiting for approval',
-  confirmationRequest: 'Request {id} to confirm that guest {vmid} is the same as before',
+    'Request {id} to confirm that VMID {vmid} has the same guest as before is waiting for approval',
+  confirmationRequest: 'Request {id} to confirm that VMID {vmid} has the same guest as before',
   retentionWaiting: 'Request {id} to let the job {job} remove backups is waiting for approval',
   retentionRequest: 'Request {id} to let the job {job} remove backups',
   volumesWaiting: 'Request {id} to delete volumes of storage {storage} is waiting for approval',

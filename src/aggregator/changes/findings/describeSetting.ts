@@ -5,7 +5,6 @@ import { parsePropertyString } from '../../../base/propertyString.ts';
 import { plainText } from '../../../base/text.ts';
 import type { Finding } from '../../../contract/finding.ts';
 import { guestOptions } from '../../../contract/intent/options/guestOptions.ts';
-import { keepCounts } from '../../../contract/operate/retention.ts';
 import { deviceNames, settingMessages as messages, settingNames } from './settingMessages.ts';
 
 /** Gives the settings of guests and jobs plain names and readable values. */
@@ -90,14 +89,4 @@ export function describeSetting(key: string, before: string | null, after: strin
     before: shorten(old === next ? otherOptions(before, after) : old),
     after: shorten(old === next ? otherOptions(after, before) : next),
   });
-}
-
-/** Writes a retention as "last 3, 7 daily". */
-export function describeRetention(retention: string): string {
-  const rules = [...keepCounts(retention)].map(([rule, count]) =>
-    rule === 'keep-last'
-      ? messages.lastBackups({ count })
-      : messages.periodicBackups({ count, period: rule.replace('keep-', '') }),
-  );
-  return rules.length === 0 ? messages.allBackups() : rules.join(', ');
 }

@@ -14,9 +14,6 @@ export const settingMessages = defineFindings('setting', {
   diskOn: '{size} on {storage}',
   vlan: '{bridge}, VLAN {tag}',
   device: '{name} {key}',
-  allBackups: 'All backups',
-  lastBackups: 'last {count}',
-  periodicBackups: '{count} {period}',
 });
 
 /** The plain names of settings by their key in Proxmox or in a plan, where the option table has none. */

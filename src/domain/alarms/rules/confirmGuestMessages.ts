@@ -4,8 +4,8 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const confirmGuestMessages = defineMessages('confirmGuest', {
   title: 'Confirm Same Guest',
   button: 'Confirm Same Guest…',
-  buttonFor: 'Confirm Guest {vmid}…',
-  advice: 'If {vmid} is the same guest, confirm that with "proxbox confirm-guest {vmid}".',
+  buttonFor: 'Confirm Same Guest ({vmid})…',
+  advice: 'If VMID {vmid} has the same guest, confirm that with "proxbox confirm-guest {vmid}".',
   checking: 'Reading the backups of the guest',
   needsApproval: 'This needs an approved request.',
   confirmed: '{guest} was confirmed as the same guest.',

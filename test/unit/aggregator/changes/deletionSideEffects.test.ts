@@ -104,7 +104,7 @@ describe('the side effects of a destroy', () => {
       for (const volume of ['a', 'b'])
         cluster.set(
           `/nodes/pve2/vzdump/extractconfig?volume=${volume}`,
-          'name: db-01\nscsi0: local-lvm:vm-105-disk-0\n#qmdump#map:scsi0:drive-scsi0:local-lvm:raw:',
+          'name: db-01\nnet0: virtio=BC:24:11:00:00:05,bridge=vmbr0\nscsi0: local-lvm:vm-105-disk-0\n#qmdump#map:scsi0:drive-scsi0:local-lvm:raw:',
         );
     });
     const backups = (node: string, storage: string, response: unknown): void =>

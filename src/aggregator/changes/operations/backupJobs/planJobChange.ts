@@ -12,6 +12,7 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import type { JobChange } from '../../../../contract/intent/jobChange.ts';
 import { newJobParams } from '../../../../contract/operate/newBackupJob.ts';
 import { normalizeRetention } from '../../../../contract/operate/retention.ts';
+import { describeRetention } from '../../../../domain/backups/describeJob.ts';
 import { proposeRetention } from '../../../../domain/backups/proposeRetention.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -19,7 +20,6 @@ import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { JobPlan, JobPlanner } from '../../approvals/jobs/jobRequests.ts';
 import { ChangeRejectedError } from '../../changeRejectedError.ts';
 import { clusterUnreadable } from '../../clusterUnreadable.ts';
-import { describeRetention } from '../../findings/describeSetting.ts';
 import { checkMessages } from '../../findings/findingMessages.ts';
 import {
   jobIdOf,

@@ -142,7 +142,7 @@ describe('a backup that was removed from its storage', () => {
   it('is not reported for a new guest that reuses the VMID', async () => {
     const startMs = cluster.clock.now() - hourMs;
     const task = { upid: 'destroy', type: 'qmdestroy', node: 'pve1', vmid: 102, user: null, status: 'OK' };
-    await cluster.tracker.recordTasks([{ ...task, startMs, endMs: startMs }]);
+    cluster.tracker.reader.vmids.addTasks([{ ...task, startMs, endMs: startMs }]);
     assert.deepEqual(await checkAfter(0), [[], true]);
   });
 
