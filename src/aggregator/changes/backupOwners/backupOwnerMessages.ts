@@ -10,6 +10,7 @@ export const backupOwnerMessages = defineMessages('backupOwner', {
   guestNotDeleted: 'It may belong to {guest}, which was not deleted.',
   mayBeSameGuest:
     'It looks like a backup of {guest}, but nothing proves that this is the same guest. If it is, confirm that with "proxbox confirm-guest {vmid}".',
+  otherCluster: 'Another monitored cluster made it, and has not deleted its guest.',
   ownerUnknown:
     'Its guest may have been restored elsewhere. If that is not the case, try again when all monitored guests can be read.',
 });

@@ -339,7 +339,7 @@ export class BackupOwners {
 
   /** Returns why the guest in a backup may live on as another one, or may be lost. */
   async #findHeir(backup: Archive, identity: GuestIdentity, skipsDismissed = false): Promise<Message | null> {
-    const { vmid, kind, ctime, volid } = backup;
+    const { vmid, kind, ctime } = backup;
     const traced = await this.trace({ ...backup, knownIdentity: identity });
     const guest = traced.find(({ isDismissed }) => !(isDismissed && skipsDismissed));
     if (guest !== undefined) return describeClaim(guest);
@@ -354,15 +354,29 @@ export class BackupOwners {
         : describeClaim({ ...holder, isOwn: true });
     return this.#findSuccessor(
       { vmid, kind, identity, backedUpAtSeconds: ctime, tasks, skipsDismissed },
-      storageOfVolume(volid),
+      backup,
     );
   }
 
-  async #findSuccessor(deleted: DeletedGuest, storage: string): Promise<Message | null> {
-    this.#fleet ??= this.#readFleet(deleted.tasks);
+  async #findSuccessor(guest: DeletedGuest, backup: Archive): Promise<Message | null> {
+    this.#fleet ??= this.#readFleet(guest.tasks);
     const fleet = await this.#fleet;
     if (fleet === null) return messages.ownerUnknown.message();
     const own = fleet.find(({ isOwn }) => isOwn);
+    const storage = storageOfVolume(backup.volid);
+    let deleted = guest;
+    // The cluster that made a backup knows what became of its guest, whatever name and IDs that has now.
+    const isOwnBackup = await guest.tasks.hasCreatedBackup(backup);
+    for (const { tasks } of fleet.filter(
+      (other) => !isOwnBackup && !other.isOwn && mayReach(other, own, storage),
+    )) {
+      const isMaker = await tasks.hasCreatedBackup(backup, { isForeignVolume: true });
+      if (isMaker === null) return messages.ownerUnknown.message();
+      if (!isMaker) continue;
+      if (!deletionAfter(tasks.timelines.of(backup.vmid), backup.kind, backup.ctime))
+        return messages.otherCluster.message();
+      deleted = { ...guest, tasks };
+    }
     for (const cluster of fleet) {
       const found = await findSuccessor(deleted, cluster, fleet);
       if (found !== null && found !== 'unknown') return describeClaim({ ...found, isOwn: cluster.isOwn });

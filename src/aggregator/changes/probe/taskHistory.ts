@@ -225,19 +225,22 @@ export class TaskHistory {
     return !this.reachesBackTo(fromSeconds);
   }
 
-  /** Returns whether the log of a backup task names this archive and its storage; `null` if a log is unreadable. */
-  async hasCreatedBackup({
-    volid,
-    vmid,
-    ctime,
-  }: Pick<PveVolume, 'volid' | 'vmid' | 'ctime'>): Promise<boolean | null> {
+  /**
+   * Returns whether the log of a backup task names this archive and its storage; `null` if a log is unreadable.
+   *
+   * @param isForeignVolume whether another cluster lists it, which may have another name for the storage.
+   */
+  async hasCreatedBackup(
+    { volid, vmid, ctime }: Pick<PveVolume, 'volid' | 'vmid' | 'ctime'>,
+    { isForeignVolume = false } = {},
+  ): Promise<boolean | null> {
     let hasUnreadLog = false;
     const name = volid.slice(volid.indexOf('/') + 1);
     for (const task of ctime === null ? [] : this.#backupsBetween(vmid, ctime, ctime)) {
       const log = (await this.#logs.read(task.upid, logLimits.whole)) ?? '';
       hasUnreadLog ||= log === '';
       if (
-        (/ --storage (\S+)/.exec(log)?.[1] ?? 'local') === storageOfVolume(volid) &&
+        (isForeignVolume || (/ --storage (\S+)/.exec(log)?.[1] ?? 'local') === storageOfVolume(volid)) &&
         log.includes(`${name}'`) &&
         log.includes(`Finished Backup of VM ${vmid} `)
       )

@@ -37,7 +37,9 @@ export async function checkCopies(
   const { guest, backup } = draft;
   const { vmid, kind } = guest;
   const identity = identityOf(guest, backup);
+  const acceptsUnproven = guest.choices.use_existing === true;
   const original = {
+    acceptsUnproven,
     cluster: choices.source,
     vmid,
     kind,
@@ -64,7 +66,7 @@ export async function checkCopies(
     const key = `${address.cluster}/${address.vmid}`;
     if (isOriginal(address) || seen.has(key)) continue;
     seen.add(key);
-    const copy = await copies.read(withLostGuest(address, context, draft));
+    const copy = await copies.read({ ...withLostGuest(address, context, draft), acceptsUnproven });
     applyReplacement(context, draft, address, copy);
     if (await applyCopy(context, draft, address, copy, own.includes(address))) return;
   }

@@ -143,6 +143,40 @@ describe('the backups of a storage by guest', () => {
     assert.doesNotMatch(JSON.stringify(limited), /secret|spare/);
   });
 
+  it('are in use if the cluster that made them has given their guest another name and address', async () => {
+    const backup = await addGuest(500, 'before', guestLives(site, site.spare));
+    for (const volume of site.spare.actualState.volumes.listByStorage('', 'pbs'))
+      site.actualState.volumes.put({ ...volume });
+    const guest = site.spare.actualState.guests.get(500) ?? assert.fail();
+    guest.name = 'after';
+    guest.config.set('hostname', 'after').set('net0', 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:77:77:77');
+    await site.run(3_700_000);
+    await saveGuests();
+    assert.deepEqual([await rows(), await isRefused(backup)], [['500 before in_use 0/2'], true]);
+    await guestLives(site, site.spare).destroy(500);
+    await saveGuests();
+    assert.deepEqual(await rows(), ['500 before unknown_owner 2/2']);
+  });
+
+  it('of a guest that has vanished alone are kept if the approval named another doubt', async () => {
+    const backup = await addGuest(300, 'wiki');
+    await addGuest(301, 'mail');
+    await addGuest(302, 'docs2');
+    await saveGuests();
+    site.actualState.guests.delete(300);
+    await saveGuests();
+    const approved = await approveOptional();
+    assert.ok(
+      dataLossWarning(approved, site.clock.now()).includes(
+        doubtMessages.vanished({ guest: 'CT 300 (wiki)' }),
+      ),
+    );
+    // Without its task, the backup may also be another host's.
+    site.actualState.tasks.clear();
+    await executeDeletion(site, approved);
+    assert.ok(exists(backup));
+  });
+
   it('of an unknown owner are deleted only with the option, by a request that names the doubt', async () => {
     await addGuest(300, 'wiki');
     const [backup = ''] = addStranger(310, 'stray');

@@ -180,6 +180,34 @@ describe('the confirmation of a guest', () => {
     );
   });
 
+  it('is refused for a clone', async () => {
+    await open('lxc');
+    await admin.create('lxc', 301, 'wiki');
+    await watch();
+    await lose();
+    await admin.clone(301, vmid);
+    await look();
+    assert.equal(await refusalOf(site.send('POST', `${path}/preview`, body)), 'guest_is_new');
+  });
+
+  it('is not needed after the guest was unlisted while its VMID could not be checked', async () => {
+    await open('lxc');
+    await watch();
+    site.degrader.current = { reader: 'nextVmid', mode: 'failed' };
+    await loseAndCopyBack();
+    site.degrader.current = null;
+    assert.equal(await usableCount(), 2);
+  });
+
+  it('is not needed for a recovery that is told to use the existing guest', async () => {
+    await openCopiedBack('lxc');
+    const choices = { source: 'sim', target: 'sim' };
+    const newVmidWith = async (guest: object) =>
+      (await planFor(site, { ...choices, guests: [{ vmid, ...guest }] })).guests[0]?.new_vmid;
+    assert.notEqual(await newVmidWith({}), vmid);
+    assert.equal(await newVmidWith({ use_existing: true }), vmid);
+  });
+
   it('covers both breaks of a guest that has come back twice', async () => {
     await openCopiedBack();
     await admin.backUp(vmid);

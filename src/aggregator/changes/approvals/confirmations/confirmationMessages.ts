@@ -57,7 +57,7 @@ export const confirmationMessages = defineFindings('guestConfirmation', {
   storageUnavailable:
     'The backups on {storage} cannot be listed. Try again when it is available, or disable it.',
   knownToBeNew:
-    '{guest} was created or cloned on {time}, so it is not an earlier guest. To bring that guest back, restore its backup.',
+    '{guest} was created or cloned on {time}, so there is nothing to confirm. Older backups under its VMID are those of another guest.',
   nothingUnproven: 'There is nothing to confirm, because no backup or lost guest is in doubt for {guest}.',
   nothingVisible:
     'No backup or lost guest is known to be in doubt for {guest}, but some backups cannot be listed. Check that all nodes are online, and that the token has VM.Backup and Datastore.AllocateSpace.',

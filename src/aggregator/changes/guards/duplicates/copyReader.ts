@@ -38,6 +38,8 @@ export interface CopyAddress {
   readonly hasVanished?: boolean | undefined;
   /** When it is known to have existed. A guest that came after that is another one, unless it was restored. */
   readonly seenAtSeconds?: number | undefined;
+  /** Whether the user has said that a guest that came without a task, and has this identity, is the one. */
+  readonly acceptsUnproven?: boolean;
   /** The lost guest of the same cluster that it must be a copy of. */
   readonly lost?: { readonly vmid: number; readonly lastSeenMs: number };
 }
@@ -125,7 +127,7 @@ export class CopyReader {
   async #readListed(
     probe: ClusterProbe,
     guest: GuestFacts,
-    { cluster, identity, hasVanished, seenAtSeconds, lost }: CopyAddress,
+    { cluster, identity, hasVanished, seenAtSeconds, lost, acceptsUnproven }: CopyAddress,
   ): Promise<CopyState> {
     const facts = await probe.facts();
     const { vmid, kind } = guest;
@@ -165,7 +167,7 @@ export class CopyReader {
       ((sinceSeconds !== undefined && isNewSince(period, sinceSeconds)) ||
         (lostPeriod != null && areOfOtherGuests(period, lostPeriod)));
     const isUnproven = period?.line.start === 'appeared' && match !== 'similar';
-    if (isAnother)
+    if (isAnother && !(isUnproven && acceptsUnproven))
       return haveSameIds(identity, toGuestIdentity(config))
         ? {
             state: 'gone',

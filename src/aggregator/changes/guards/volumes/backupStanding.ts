@@ -4,6 +4,7 @@ import type { BackupGroup } from '../../../../contract/intent/reclaimableSpace.t
 import { generatedIdsOf } from '../../../../pve/guestIdentity.ts';
 import type { PveVolume } from '../../../../pve/storageRecords.ts';
 import { backupKindOf } from '../../../collect/backups/backupListing.ts';
+import { periodAt } from '../../../collect/vmids/vmidTimeline.ts';
 import { backupOwnerMessages as ownerMessages } from '../../backupOwners/backupOwnerMessages.ts';
 import type { Archive } from '../../backupOwners/backupOwners.ts';
 import { findFailedRead } from './findFailedRead.ts';
@@ -60,8 +61,13 @@ export async function readStanding(scan: StorageScan, volume: PveVolume, backup:
   const needing = traced.find(({ isDismissed }) => !isDismissed);
   const isDismissed = traced.length > 0 && needing === undefined;
   // Whether the other cluster responds is not disclosed either.
-  if ((owner?.state === 'living' || owner?.state === 'lost') && owner.guest === null)
-    return { ...saved, verdict: 'in_use', isElsewhere: true, obstacle: reasons.inUseElsewhere.message() };
+  const inUseElsewhere: Standing = {
+    ...saved,
+    verdict: 'in_use',
+    isElsewhere: true,
+    obstacle: reasons.inUseElsewhere.message(),
+  };
+  if ((owner?.state === 'living' || owner?.state === 'lost') && owner.guest === null) return inUseElsewhere;
   if (owner?.state === 'lost' && owner.guest !== null && !isDismissed) {
     const obstacle = reasons.guestLost.message({ guest: guestLabel(owner.guest) });
     return { verdict: 'lost', guest: owner.guest, obstacle };
@@ -90,6 +96,7 @@ export async function readStanding(scan: StorageScan, volume: PveVolume, backup:
   const reason = (isDoubt ? await owners.findKnownClaim(backup) : null) ?? claim;
   const isReason = (...formats: { readonly code: string }[]) =>
     formats.some(({ code }) => code === reason?.code);
+  if (isReason(ownerMessages.otherCluster)) return inUseElsewhere;
   if (isReason(ownerMessages.backupUnreadable, ownerMessages.ownerUnknown))
     return { ...notChecked(guest, reason), isElsewhere };
   if (reason !== undefined && !isReason(ownerMessages.foreignBackup, ownerMessages.earlierGuest))
@@ -99,6 +106,8 @@ export async function readStanding(scan: StorageScan, volume: PveVolume, backup:
   if (isElsewhere) return mayBeInUse(reasons.inUseElsewhere.message());
   const label = { guest: guestLabel(guest) };
   if (isDismissed) return { ...saved, verdict: 'not_needed', doubt: doubts.notNeeded(label) };
-  const doubt = isReason(ownerMessages.foreignBackup) ? doubts.foreignBackup : doubts.notDeleted;
+  const hasVanished = periodAt(scan.tasks.timelines.of(vmid), backup.ctime).end?.type === 'vanished';
+  const ownDoubt = hasVanished ? doubts.vanished : doubts.notDeleted;
+  const doubt = isReason(ownerMessages.foreignBackup) ? doubts.foreignBackup : ownDoubt;
   return { ...saved, verdict: 'unknown_owner', doubt: doubt(label) };
 }

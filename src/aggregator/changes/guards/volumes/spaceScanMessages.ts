@@ -83,5 +83,6 @@ export const doubtMessages = defineMessages('backupDoubt', {
     'The task log does not show that this cluster made the backups of {guest}. That guest may be lost, or in use on a host that is not monitored.',
   notDeleted:
     'The task log does not show that {guest} was deleted for good. That guest may be lost, or in use on a host that is not monitored.',
+  vanished: '{guest} vanished without being deleted. These backups may be all that is left of it.',
   notNeeded: '{guest} was lost, not deleted. It was marked as not needed.',
 });

@@ -81,7 +81,7 @@ const failSpare =
   ({ spare }) =>
     spare.faults.set({ kind: '500', path });
 
-describeRefusals<typeof backupRules & Omit<typeof backupOwnerMessages, 'mayBeSameGuest'>>(
+describeRefusals<typeof backupRules & Omit<typeof backupOwnerMessages, 'mayBeSameGuest' | 'otherCluster'>>(
   'deleting a backup',
   {
     protected: {
