@@ -282,6 +282,12 @@ export class BackupOwners {
     const relation = holder?.kind === backup.kind ? await this.relate(backup, holder) : 'other';
     if (relation === 'unknown') return messages.backupUnreadable.message();
     if (holder !== undefined && relation === 'same') return describeClaim({ ...holder, isOwn: true });
+    // The backups of a lost guest can be from before a new name and new IDs, and its task log may be lost too.
+    const isOwnBackup = await tasks.hasCreatedBackup(backup);
+    const lost = (await this.registry())
+      .lostHolders({ ...backup, atSeconds: backup.ctime })
+      .find(({ isOwn }) => isOwn || !isOwnBackup);
+    if (lost !== undefined) return lost.isOwn ? describeClaim(lost) : messages.ownerUnknown.message();
     return this.#findHeir(backup, identity, true);
   }
 
@@ -367,11 +373,11 @@ export class BackupOwners {
     let deleted = guest;
     // The cluster that made a backup knows what became of its guest, whatever name and IDs that has now.
     const isOwnBackup = await guest.tasks.hasCreatedBackup(backup);
-    for (const { tasks } of fleet.filter(
-      (other) => !isOwnBackup && !other.isOwn && mayReach(other, own, storage),
-    )) {
+    for (const other of fleet.filter(({ isOwn }) => !isOwn && !isOwnBackup)) {
+      const { tasks } = other;
+      // A share that is mounted as a directory need not be marked as shared, so every log counts.
       const isMaker = await tasks.hasCreatedBackup(backup, { isForeignVolume: true });
-      if (isMaker === null) return messages.ownerUnknown.message();
+      if (isMaker === null && mayReach(other, own, storage)) return messages.ownerUnknown.message();
       if (!isMaker) continue;
       if (!deletionAfter(tasks.timelines.of(backup.vmid), backup.kind, backup.ctime))
         return messages.otherCluster.message();

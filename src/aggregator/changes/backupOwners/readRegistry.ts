@@ -7,6 +7,7 @@ import { parseBackupName } from '../../collect/backups/backupListing.ts';
 import { GuestRegistry, type RegisteredGuest, type Sighting } from '../../collect/backups/guestRegistry.ts';
 import type { RestoreRecord } from '../../collect/backups/ownership.ts';
 import { noOwnership } from '../../collect/backups/ownership.ts';
+import { backupNameOf } from '../../collect/backups/testedBackups.ts';
 import { isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
 import {
   periodAt,
@@ -87,6 +88,9 @@ function register(
   lostAtMs?: number,
   identity: GuestIdentity = { ...lastIdentityOf(row), name: row.name },
 ): Entry {
+  const [newest] = (row.copies ?? [])
+    .filter(({ usableMs }) => usableMs !== null)
+    .sort((a, b) => (b.usableMs ?? 0) - (a.usableMs ?? 0));
   return {
     vmid: row.vmid,
     kind: row.kind === 'lxc' ? 'lxc' : 'qemu',
@@ -98,6 +102,7 @@ function register(
     hasOwnBackup: (row.copies ?? []).some(
       ({ backup, usableMs }) => usableMs !== null && parseBackupName(`:${backup}`)?.vmid === row.vmid,
     ),
+    lastBackup: newest?.backup ? backupNameOf(`:${newest.backup}`) : undefined,
     timeline,
   };
 }

@@ -23,6 +23,8 @@ export interface RegisteredGuest extends GuestInstance {
   readonly isDismissed: boolean;
   /** Whether it has a usable backup under its current VMID. */
   readonly hasOwnBackup: boolean;
+  /** The name of its newest usable backup, as its cluster last saw it. */
+  readonly lastBackup?: string | undefined;
   /** That of its VMID in its own cluster. */
   readonly timeline: VmidTimeline;
 }
@@ -40,6 +42,7 @@ export type Sighting = Omit<PastGuest, 'kind'>;
 export class GuestRegistry {
   readonly restores: readonly RestoreRecord[];
   readonly #byId = new Map<string | number, RegisteredGuest[]>();
+  readonly #guests: readonly RegisteredGuest[];
   readonly #sightings: readonly Sighting[];
   readonly #isLogged: (sinceSeconds: number) => boolean;
 
@@ -51,6 +54,7 @@ export class GuestRegistry {
     isLogged: (sinceSeconds: number) => boolean,
   ) {
     this.restores = restores;
+    this.#guests = guests;
     this.#sightings = [...sightings, ...restores.map(({ to, atSeconds }) => ({ ...to, atSeconds }))];
     this.#isLogged = isLogged;
     for (const guest of guests)
@@ -95,6 +99,30 @@ export class GuestRegistry {
     return (this.#byId.get(vmid) ?? []).filter(
       (guest) =>
         guest.isOwn && guest.state === 'lost' && guest.vmid === vmid && guest.lastSeenSeconds >= seconds,
+    );
+  }
+
+  /** Returns the lost guests of any cluster that may have had a VMID at a time, whatever name and IDs they had then. */
+  lostHolders({ vmid, kind, atSeconds }: Omit<PastGuest, 'identity'>): RegisteredGuest[] {
+    return (this.#byId.get(vmid) ?? []).filter(
+      (guest) =>
+        guest.state === 'lost' &&
+        !guest.isReplaced &&
+        !guest.isDismissed &&
+        guest.vmid === vmid &&
+        guest.kind === kind &&
+        guest.lastSeenSeconds >= atSeconds &&
+        !isNewSince(periodAt(guest.timeline, guest.lastSeenSeconds), atSeconds),
+    );
+  }
+
+  /** Returns the names of the backups that guests would be restored from, except for one guest of the own cluster. */
+  lastBackupsBeside(vmid: number): Set<string> {
+    return new Set(
+      this.#guests.flatMap((guest) => {
+        const isExcepted = guest.isOwn && guest.state === 'living' && guest.vmid === vmid;
+        return isExcepted || guest.isReplaced || guest.isDismissed ? [] : (guest.lastBackup ?? []);
+      }),
     );
   }
 

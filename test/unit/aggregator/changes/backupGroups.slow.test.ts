@@ -158,6 +158,40 @@ describe('the backups of a storage by guest', () => {
     assert.deepEqual(await rows(), ['500 before unknown_owner 2/2']);
   });
 
+  it('are kept for a lost guest that had another name and address then', async () => {
+    const backup = await addGuest(300, 'wiki');
+    await saveGuests();
+    site.guest(300).name = 'after';
+    site
+      .guest(300)
+      .config.set('hostname', 'after')
+      .set('net0', 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:77:77:77');
+    await site.run(3_700_000);
+    await saveGuests();
+    reinstall(site.actualState);
+    await saveGuests();
+    assert.ok(await isRefused(backup), String(await rows()));
+    await site.request('POST', '/fleet/clusters/sim/lost-guests/dismissals', {});
+    assert.ok(!(await isRefused(backup)));
+  });
+
+  it("are not thinned out if one is the newest usable backup of another cluster's copy", async () => {
+    const source = await addGuest(300, 'wiki');
+    for (const volume of site.actualState.volumes.listByStorage('', 'pbs'))
+      site.spare.actualState.volumes.put({ ...volume });
+    const spare = guestLives(site, site.spare);
+    await spare.restore(source, 300);
+    await admin.backUp(300);
+    await saveGuests();
+    await saveGuests();
+    assert.ok(await isRefused(source, { old_backups: true }));
+    await spare.backUp(300);
+    await site.run(3_700_000);
+    await saveGuests();
+    await saveGuests();
+    assert.ok(!(await isRefused(source, { old_backups: true })));
+  });
+
   it('of a guest that has vanished alone are kept if the approval named another doubt', async () => {
     const backup = await addGuest(300, 'wiki');
     await addGuest(301, 'mail');

@@ -4,6 +4,7 @@ import { defineMessages } from '../../../../base/messageCatalog.ts';
 export const needReasons = defineMessages('needReason', {
   namedByRequest: 'The open request {request} will restore it. Execute or reject that request first.',
   namedByRun: 'The unfinished run {run} will restore it. Wait for that run to end, or cancel it.',
+  copyOf: 'A copy of {guest}',
   namedElsewhere: 'A restore in another cluster will read it. Try again when that has ended.',
   approvedCount:
     'The request leaves {count} {count:backup|backups} of {guest} on this storage, and others have been removed since. Create a new request to keep fewer.',

@@ -25,6 +25,8 @@ export interface GuestBackups {
   readonly usable: PveVolume | undefined;
   /** Its newest one that passed a test restore, and its newest verified one. */
   readonly checked?: readonly (PveVolume | undefined)[];
+  /** The names of the newest usable backups of other guests, such as a copy that was restored from one of these. */
+  readonly shared?: ReadonlySet<string>;
 }
 
 /** A backup that a change would remove. */
@@ -60,7 +62,12 @@ export const neededRules = {
     const { usable, judged, guest } = own;
     const isDamaged = judged.some(({ volume, verdict }) => volume.volid === volid && verdict === 'damaged');
     const isSuperseded = usable?.ctime != null && ctime !== null && (ctime < usable.ctime || isDamaged);
-    return !isSuperseded && keepReasons.newestUsable.message({ guest: guestLabel(guest) });
+    if (!isSuperseded) return keepReasons.newestUsable.message({ guest: guestLabel(guest) });
+    // That guest may be in a cluster that the caller is not allowed to view.
+    return (
+      own.shared?.has(backupNameOf(volid)) &&
+      keepReasons.newestUsable.message({ guest: reasons.copyOf({ guest: guestLabel(guest) }) })
+    );
   },
   // A job replaces tested backups in the ordinary course.
   async newestTested(removal) {

@@ -127,6 +127,7 @@ async function readEssentials(backup: OldBackup): Promise<GuestBackups> {
   return {
     guest,
     judged,
+    shared: (await scan.owners.registry()).lastBackupsBeside(guest.vmid),
     usable: await newestOwn(({ verdict }) => verdict === 'usable'),
     checked: [
       await newestOwn(
