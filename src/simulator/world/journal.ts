@@ -19,9 +19,15 @@ export function endBoot(node: SimNode, cause: 'power' | 'shutdown' | 'watchdog',
       { atMs, text: 'systemd-shutdown[1]: Sending SIGTERM to remaining processes...' },
       { atMs, text: 'systemd-journald[412]: Journal stopped' },
     ],
+    // As recorded on Proxmox VE 9.2. The program writes to standard error, so its lines have the default priority.
     watchdog: [
-      { atMs: atMs - 20_000, text: 'watchdog-mux[790]: client watchdog is about to expire', priority: 4 },
-      { atMs: atMs - 10_000, text: 'watchdog-mux[790]: client watchdog expired', priority: 3 },
+      { atMs: atMs - 20_000, text: 'watchdog-mux[157]: client (PID 283) watchdog is about to expire' },
+      {
+        atMs: atMs - 10_000,
+        text: 'watchdog-mux[157]: client (PID 283) watchdog expired - disable watchdog updates',
+      },
+      { atMs: atMs - 9_000, text: 'watchdog-mux[157]: exit watchdog-mux with active connections' },
+      { atMs: atMs - 9_000, text: 'systemd[1]: watchdog-mux.service: Deactivated successfully.' },
     ],
   };
   writeJournal(node, entries[cause]);

@@ -8,7 +8,16 @@ import { orNull } from '../../../http/orNull.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { type JournalLine, rebootMarker } from '../../../pve/journal.ts';
 import { type JournalPage, type JournalRequest, readJournal } from '../../collect/journal/readJournal.ts';
-import { quoteLines, rankLastLines, rankLines, type TimedLine } from './selectLines.ts';
+import {
+  endsWithKernelReport,
+  lastMinutes,
+  quoteLines,
+  type RankedLine,
+  rankFence,
+  rankLastLines,
+  rankLines,
+  type TimedLine,
+} from './selectLines.ts';
 
 /** Reads the excerpts of journals for one alarm. Times are epoch milliseconds on the node's clock. */
 
@@ -85,25 +94,23 @@ export class JournalExcerpts {
     const timed = await this.#withWarnings(node, untilMs, previous);
     const firstMs = previous[0]?.atMs ?? Number.POSITIVE_INFINITY;
     const endMs = previous.at(-1)?.atMs ?? untilMs;
-    const ranked = rankLastLines(timed.filter(({ atMs }) => atMs >= firstMs && atMs <= endMs));
+    const own = timed.filter(({ atMs }) => atMs >= firstMs && atMs <= endMs);
     const isShutdown = previous
       .slice(-20)
       .some(({ program, message }) => program === 'systemd-journald' && message === 'Journal stopped');
-    const proof = ranked.findLast(
-      ({ program, message }) =>
-        !isShutdown && program === 'watchdog-mux' && message.includes('watchdog expired'),
-    );
-    const ending = isShutdown ? 'endsWithShutdown' : proof === undefined ? 'endsAbruptly' : null;
+    const fence = isShutdown ? null : findFence(node, own);
+    const abruptEnd = endsWithKernelReport(own) ? 'endsWithKernelReport' : 'endsAbruptly';
+    const ending = isShutdown ? 'endsWithShutdown' : fence === null ? abruptEnd : null;
     const code = previous.length > 0 ? ending : isComplete ? 'noPreviousBoot' : 'flooded';
     const params = { node: nameText(node) };
     return {
       excerpt: {
         period: 'previousBoot',
         untilMs: endMs,
-        lines: quoteLines(ranked, proof),
+        lines: quoteLines(fence?.ranked ?? rankLastLines(own)),
         note: code && { code, text: messages[code](params) },
       },
-      cause: proof === undefined ? null : { code: 'watchdog', text: messages.watchdog(params) },
+      cause: fence?.cause ?? null,
     };
   }
 
@@ -151,6 +158,27 @@ export class JournalExcerpts {
     this.#pages.set(key, page);
     return page;
   }
+}
+
+/** Returns the proof that HA's watchdog has ended a boot. Its lines have no priority, because they go to standard error. */
+function findFence(
+  node: string,
+  boot: readonly TimedLine[],
+): { readonly ranked: RankedLine[]; readonly cause: Finding['cause'] } | null {
+  const lines = lastMinutes(boot);
+  const expiry = lines.findLast(
+    ({ program, message }) => program === 'watchdog-mux' && message.includes('watchdog expired'),
+  );
+  if (expiry === undefined) return null;
+  const quorum = lines
+    .slice(0, lines.indexOf(expiry))
+    .findLast(({ program, message }) => program === 'pmxcfs' && /node (?:lost|has) quorum$/.test(message));
+  const hasLostQuorum = quorum?.message.endsWith('lost quorum') === true;
+  const text = (hasLostQuorum ? messages.watchdogWithoutQuorum : messages.watchdog)({ node: nameText(node) });
+  return {
+    ranked: rankFence(lines, hasLostQuorum ? [quorum, expiry] : [expiry]),
+    cause: { code: 'watchdog', text, ...(hasLostQuorum && { hasLostQuorum }) },
+  };
 }
 
 /** A killed process inside a container proves nothing, because the container usually keeps running. */

@@ -33,7 +33,7 @@ interface OwnedLine {
   readonly owner: string | null;
 }
 
-const ranks = { ownFailure: 0, failureBeside: 1, own: 2, beside: 3, unusual: 4, routine: 5 };
+const ranks = { proof: -1, ownFailure: 0, failureBeside: 1, own: 2, beside: 3, unusual: 4, routine: 5 };
 const maxLines = 8;
 /** Routine lines, such as those of a guest's network devices, only fill an excerpt up to this size. */
 const minLines = 3;
@@ -42,6 +42,7 @@ const maxLineLength = 400;
 const besideMs = 2_000;
 /** An unusual line that is not beside one of the subject counts only this long before the end of the period. */
 const unusualMs = 2 * 60_000;
+const lastSecondsMs = 30_000;
 /** Each process of these programs serves one guest, which its lines do not name. */
 const guestPrograms: ReadonlySet<string> = new Set(['QEMU', 'kvm', 'swtpm', 'lxc-start', 'virtiofsd']);
 
@@ -114,6 +115,43 @@ export function rankLastLines(lines: readonly TimedLine[]): RankedLine[] {
   });
 }
 
+/** Returns the lines of a boot's last minutes. Anything earlier belongs to another incident. */
+export function lastMinutes(lines: readonly TimedLine[]): TimedLine[] {
+  const endMs = lines.at(-1)?.atMs ?? 0;
+  return lines.filter(({ atMs }) => atMs >= endMs - unusualMs);
+}
+
+/**
+ * Ranks the last minutes of a fenced node: the proofs, and what led to the first of them. Later failures are only its
+ * consequences. Corosync states a problem first, and without a priority.
+ *
+ * @param proofs some of `lines`, oldest first.
+ */
+export function rankFence(lines: readonly TimedLine[], proofs: readonly TimedLine[]): RankedLine[] {
+  const firstProof = lines.findIndex((line) => proofs.includes(line));
+  const opener = lines.find(({ program }) => program === 'corosync');
+  const guests = guestsOfLines(lines);
+  return lines.flatMap((line, index) => {
+    if (proofs.includes(line)) return { ...line, rank: ranks.proof, isOwn: true };
+    if (index > firstProof || guests[index]?.length !== 0) return [];
+    if (opener !== undefined && templateOf(line) === templateOf(opener))
+      return { ...line, rank: ranks.ownFailure, isOwn: true };
+    if (!isFailure(line) && line.program !== 'kernel') return [];
+    return { ...line, rank: isFailure(line) ? ranks.failureBeside : ranks.beside, isOwn: true };
+  });
+}
+
+/** Whether a boot's last seconds have a report of the kernel, which is recognized by its stack or its end marker. */
+export function endsWithKernelReport(lines: readonly TimedLine[]): boolean {
+  const endMs = lines.at(-1)?.atMs ?? 0;
+  return lines.some(
+    ({ atMs, program, message }) =>
+      program === 'kernel' &&
+      atMs >= endMs - lastSecondsMs &&
+      (tracePattern.test(message) || message.startsWith('---[ end ')),
+  );
+}
+
 /** Returns the best lines in their order. Of similar lines, it keeps the last. `proof` is always among them. */
 export function quoteLines(ranked: readonly RankedLine[], proof?: TimedLine): LogExcerpt['lines'] {
   const lines = ranked.filter(({ program, message }) => program !== 'kernel' || !tracePattern.test(message));
@@ -122,7 +160,7 @@ export function quoteLines(ranked: readonly RankedLine[], proof?: TimedLine): Lo
   lines.forEach((line, index) => {
     const template = templateOf(line);
     const known = groups.get(template);
-    const rank = Math.min(line === proof ? -1 : line.rank, known?.rank ?? line.rank);
+    const rank = Math.min(line === proof ? ranks.proof : line.rank, known?.rank ?? line.rank);
     groups.set(template, { line, index, rank, count: (known?.count ?? 0) + 1 });
   });
   return [...groups.values()]

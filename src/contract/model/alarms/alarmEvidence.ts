@@ -20,9 +20,14 @@ const logExcerptSchema = lazyObject(() => ({
   ).describe('A few lines about the subject, and the unusual ones beside them, oldest first.'),
   note: z
     .object({
-      code: openEnum(['nothing', 'flooded', 'noPreviousBoot', 'endsAbruptly', 'endsWithShutdown']).describe(
-        'The kind of note.',
-      ),
+      code: openEnum([
+        'nothing',
+        'flooded',
+        'noPreviousBoot',
+        'endsAbruptly',
+        'endsWithKernelReport',
+        'endsWithShutdown',
+      ]).describe('The kind of note.'),
       text: z.string().describe('The note as a sentence.'),
     })
     .nullable()
@@ -60,6 +65,11 @@ const subjectEvidenceSchema = lazyObject(() => ({
     .object({
       code: openEnum(['outOfMemory', 'watchdog']).describe('The kind of cause.'),
       text: z.string().describe('The cause as a sentence.'),
+      hasLostQuorum: z
+        .boolean()
+        .optional()
+        .catch(undefined)
+        .describe('Set if the watchdog expired while the node had no quorum.'),
     })
     .nullable()
     .catch(null)

@@ -4,11 +4,13 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const evidenceMessages = defineMessages('evidence', {
   outOfMemory: "The kernel's out-of-memory killer ended {guest}.",
   watchdog: "HA's watchdog expired, which resets {node}.",
+  watchdogWithoutQuorum: "{node} lost quorum, so HA's watchdog expired and reset it.",
 
   nothing: '{node} logged nothing about this, and nothing unusual, in the {duration} before it was detected.',
   flooded: '{node} logged too many lines to search all of that period.',
   noPreviousBoot: 'The journal of {node} has no lines from before its boot.',
   endsAbruptly: 'The log ends here, without a shutdown. It does not show why {node} stopped.',
+  endsWithKernelReport: 'The log ends with an error report from the kernel, and without a shutdown.',
   endsWithShutdown: 'The log ends with an orderly shutdown.',
 
   nodeOffline: 'The system log of {node} will be read when the node is back.',
@@ -69,6 +71,12 @@ export const evidenceMessages = defineMessages('evidence', {
   showMemory: 'Show Memory Use',
   showProcesses: 'Show Processes…',
   memoryNextStep: 'First check what uses the memory of {node}.',
+  quorumNextStep:
+    'Check the cluster network between {node} and the other nodes, and whether those were running.',
+  watchdogNextStep:
+    'Check what blocked the HA services on {node}, such as a hung storage or a very high load.',
+  kernelNextStep:
+    "Search for the first line of the kernel's report. If the kernel was updated recently, boot the previous one. Otherwise test the memory of {node}.",
   undo: 'Undo Change of {key}…',
   forGuest: '{guest}: {label}',
   undoTitle: 'Undo Change',

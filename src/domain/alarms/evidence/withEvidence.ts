@@ -16,6 +16,7 @@ import type { Alarm } from '../alarm.ts';
 import { alarmKind } from '../alarmKinds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { vmidOf } from '../guestNames.ts';
+import { evidenceScopeOf } from '../kinds/evidenceScopes.ts';
 import { deviceFixButton } from '../rules/startObstacleAlarms.ts';
 import { evidenceMessages as messages } from './evidenceMessages.ts';
 
@@ -36,7 +37,7 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
   const fixes = subjects.map((subject) => fixOf(entry, subject));
   const evidence = { ...read, subjects };
   const fix = joinFixes(subjects, fixes);
-  if (fix === null) return { ...alarm, evidence };
+  if (fix === null) return { ...alarm, evidence, nextStep: nextStepAfter(alarm, subjects) ?? alarm.nextStep };
   // Starting is still right for the other guests of the alarm.
   const isPremature = !fixes.includes(null) && subjects.length >= vmids.size;
   const own = alarm.actions
@@ -56,6 +57,18 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
     nextStep: joinSentences(fix.nextStep ?? null, alarm.nextStep),
     actions: [...commands, ...fix.buttons, ...own.filter((button) => !commands.includes(button))],
   };
+}
+
+/** Returns the next step that replaces the general advice of an alarm, if the evidence is more specific. */
+function nextStepAfter({ kind }: Alarm, [subject]: readonly SubjectEvidence[]): string | null {
+  if (subject === undefined || evidenceScopeOf(kind)?.period !== 'restart') return null;
+  const { cause, logs } = subject;
+  const params = { node: nameText(subject.node) };
+  if (cause?.code === 'watchdog')
+    return (cause.hasLostQuorum ? messages.quorumNextStep : messages.watchdogNextStep)(params);
+  return logs.some(({ note }) => note?.code === 'endsWithKernelReport')
+    ? messages.kernelNextStep(params)
+    : null;
 }
 
 /** Combines the fixes of several guests. Each button then names its guest, and the task logs come last. */

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { notificationText } from '../../../../src/aggregator/alarms/notifications/notificationText.ts';
 import type { IncidentEvent } from '../../../../src/aggregator/store/records/incident.ts';
 import { alarmRoutes } from '../../../../src/contract/alarmRoutes.ts';
+import { evidenceMessages } from '../../../../src/domain/alarms/evidence/evidenceMessages.ts';
 import { evidenceLines, provenCause } from '../../../../src/domain/alarms/evidence/evidenceText.ts';
 import { incidentReport } from '../../../../src/domain/alarms/evidence/incidentReport.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
@@ -247,6 +248,10 @@ describe('the evidence of an alarm', function () {
     site.command((world, nowMs) => world.setNodeIsolated(site.node(1).name, false, nowMs));
     await site.run(4 * minuteMs);
     assert.match(await textOf('nodeReturned'), /watchdog expired, which resets/);
+    assert.equal(
+      (await current('nodeReturned')).nextStep,
+      evidenceMessages.watchdogNextStep({ node: site.node(1).name }),
+    );
   });
 
   it('reaches a channel that has opted in once, without delaying the alarm', async () => {
