@@ -16,6 +16,15 @@ export function plainText(text: string, maxLength = 300): string {
   return characters.length <= maxLength ? visible : `${characters.slice(0, maxLength - 1).join('')}…`;
 }
 
+/** Like {@link plainText}, but omits the middle of a long text, because an error often ends with its reason. */
+export function plainTextWithEnd(text: string, maxLength: number): string {
+  const visible = plainText(text, Number.POSITIVE_INFINITY);
+  const characters = visible.length <= maxLength ? [] : [...visible];
+  if (characters.length <= maxLength) return visible;
+  const half = Math.floor((maxLength - 1) / 2);
+  return `${characters.slice(0, maxLength - 1 - half).join('')}…${characters.slice(-half).join('')}`;
+}
+
 /** Marks the line breaks of a text, so that it fits on one line. */
 export function markLineBreaks(text: string): string {
   return text.trimEnd().replace(/\r?\n/g, ' ↵ ');

@@ -1,6 +1,6 @@
 import { groupBy } from '../base/groupBy.ts';
 import { redactText } from '../base/redact.ts';
-import { plainText } from '../base/text.ts';
+import { plainText, plainTextWithEnd } from '../base/text.ts';
 import { withoutCommandLines } from '../base/withoutCommandLines.ts';
 
 /**
@@ -137,7 +137,8 @@ export function toLogLine(line: string): string {
   return redactLine(withoutCommandLines(line));
 }
 
-/** Redacts before truncating, because a truncated secret may no longer be recognized. */
+/** Redacts before truncating, because a truncated secret may no longer be recognized. An end that was not searched is omitted. */
 function redactLine(line: string): string {
-  return plainText(redactText(line.slice(0, maxSearchLength)).replaceAll('\t', ' '), maxLineLength);
+  const shorten = line.length > maxSearchLength ? plainText : plainTextWithEnd;
+  return shorten(redactText(line.slice(0, maxSearchLength)).replaceAll('\t', ' '), maxLineLength);
 }

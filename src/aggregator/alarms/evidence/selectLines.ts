@@ -1,4 +1,4 @@
-import { plainText } from '../../../base/text.ts';
+import { plainTextWithEnd } from '../../../base/text.ts';
 import type { LogExcerpt } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { JournalLine } from '../../../pve/journal.ts';
 import { statesFailure } from '../../../pve/replicationLog.ts';
@@ -173,7 +173,7 @@ export function quoteLines(ranked: readonly RankedLine[], proof?: TimedLine): Lo
     .map(({ line: { atMs, program, pid, message }, count }) => {
       const text =
         program === '' ? message.trim() : `${program}${pid === null ? '' : `[${pid}]`}: ${message}`;
-      return { atMs, count, text: plainText(text, maxLineLength) };
+      return { atMs, count, text: plainTextWithEnd(text, maxLineLength) };
     });
 }
 

@@ -2,7 +2,7 @@ import { cdMedium } from '../../../base/cdDrive.ts';
 import { busOf } from '../../../base/deviceKeys.ts';
 import { volumeOf } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
-import { plainText } from '../../../base/text.ts';
+import { plainText, plainTextWithEnd } from '../../../base/text.ts';
 import { joinFailedCommands } from '../../../base/withoutCommandLines.ts';
 import type { RelatedFailure, SubjectEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { evidenceMessages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
@@ -62,7 +62,7 @@ export function decisiveLines({ lines, isTruncated }: TaskLog, vmid: number | nu
 
 /** Returns a failure as it may be published. */
 export function redactFailure(failure: RelatedFailure): RelatedFailure {
-  const redact = (text: string): string => plainText(toLogLine(text), maxLineLength);
+  const redact = (text: string): string => plainTextWithEnd(toLogLine(text), maxLineLength);
   return { ...failure, error: redact(failure.error), lines: failure.lines.map(redact) };
 }
 

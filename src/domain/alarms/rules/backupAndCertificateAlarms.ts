@@ -2,7 +2,7 @@ import { maxWarnings } from '../../../base/backupWarnings.ts';
 import { formatAge } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
 import type { Message } from '../../../base/messageCatalog.ts';
-import { joinSentences, plainText } from '../../../base/text.ts';
+import { joinSentences, plainText, plainTextWithEnd } from '../../../base/text.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
@@ -148,7 +148,7 @@ function describeTask(
 function describeEnd({ source, entry }: AlarmContext, endMs: number, status: string | null): string {
   return messages.backupEnded({
     time: formatDayAndTime(source.toLocalTime(entry.connection.id, endMs)),
-    status: plainText(status ?? '', 200),
+    status: plainTextWithEnd(status ?? '', 200),
   });
 }
 

@@ -6,7 +6,7 @@ import {
   rankLines,
   type TimedLine,
 } from '../../../../src/aggregator/alarms/evidence/selectLines.ts';
-import { decisiveLines } from '../../../../src/aggregator/alarms/evidence/taskExcerpt.ts';
+import { decisiveLines, redactFailure } from '../../../../src/aggregator/alarms/evidence/taskExcerpt.ts';
 
 type Entry = readonly [seconds: number, text: string, isWarning?: boolean];
 
@@ -148,4 +148,16 @@ describe("the decisive part of a backup job's log", () => {
   });
 
   it('is only the error of such a guest', () => assert.deepEqual(partOf(100), lines.slice(0, 1)));
+});
+
+describe('a long line', () => {
+  for (const words of [100, 500])
+    it(`of ${words} words keeps its start and its end`, () => {
+      const text = `VM 101 ${'step '.repeat(words)}the reason`;
+      const { error, lines } = redactFailure({ title: '', upid: null, atMs: 0, error: text, lines: [text] });
+      for (const quoted of [error, lines[0], select(vm101, [390, `pvedaemon[2]: ${text}`])[0]]) {
+        assert.match(quoted ?? '', /VM 101 .*….* the reason$/);
+        assert.equal(quoted?.length, 400);
+      }
+    });
 });
