@@ -3,6 +3,7 @@ import type { LogExcerpt } from '../../../contract/model/alarms/alarmEvidence.ts
 import type { JournalLine } from '../../../pve/journal.ts';
 import { statesFailure } from '../../../pve/replicationLog.ts';
 import { guestsOfLines, namedPids } from './guestMentions.ts';
+import { lineTemplate } from './lineTemplate.ts';
 
 /**
  * Selects the lines to quote by their time, their subject, their priority and their novelty. It knows no particular error,
@@ -53,9 +54,7 @@ const tracePattern =
 
 const isFailure = ({ isWarning, message }: TimedLine): boolean => isWarning || statesFailure(message);
 
-/** Lines with the same template differ only in their numbers. */
-const templateOf = ({ program, message }: JournalLine): string =>
-  `${program} ${message.slice(0, 200).replace(/[\da-f]*\d[\da-f]*/gi, '0')}`;
+const templateOf = ({ program, message }: JournalLine): string => `${program} ${lineTemplate(message)}`;
 
 /**
  * Ranks the lines of a period that may be quoted.

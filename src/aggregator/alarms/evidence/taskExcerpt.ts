@@ -6,12 +6,15 @@ import { plainText, plainTextWithEnd } from '../../../base/text.ts';
 import { joinFailedCommands } from '../../../base/withoutCommandLines.ts';
 import type { RelatedFailure, SubjectEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { evidenceMessages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
+import { excerptLineText } from '../../../domain/alarms/evidence/evidenceText.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { toLogLine, withoutPrivateKeys } from '../../../pve/journal.ts';
+import { statesFailure } from '../../../pve/replicationLog.ts';
 import { readLogLines } from '../../../pve/taskLog.ts';
 import type { RawRow } from '../../../pve/values.ts';
 import { redactSetting } from '../../collect/guestConfigs/compareSettings.ts';
+import { lineTemplate } from './lineTemplate.ts';
 
 /** Selects the decisive part of a failed task's log, and the settings that it names. */
 
@@ -37,7 +40,7 @@ export async function readTaskLog(get: PveGet, upid: string): Promise<TaskLog> {
   return { lines, isTruncated: true };
 }
 
-/** Returns the unredacted lines around the first error, or else the last lines. Of a backup job, only the guest's own part counts. */
+/** Returns the unredacted lines that show why a task has failed. Of a backup job, only the guest's own part counts. */
 export function decisiveLines({ lines, isTruncated }: TaskLog, vmid: number | null): string[] {
   const starts = lines.flatMap((line, index) => (/^INFO: Starting Backup of VM \d/.test(line) ? index : []));
   const start = starts.find((index) => lines[index]?.includes(` VM ${vmid} `));
@@ -54,10 +57,52 @@ export function decisiveLines({ lines, isTruncated }: TaskLog, vmid: number | nu
     .filter((text) => text.trim() !== '' && !/^TASK (?:ERROR|WARNINGS)|^no content$/.test(text))
     // A guest can fail before its part begins, as when it is missing.
     .filter((text) => Number(/^ERROR: Backup of VM (\d+) failed/.exec(text)?.[1] ?? vmid) === Number(vmid));
-  const error = own.findIndex((text) => text.startsWith('ERROR: '));
-  if (error < 0 && isTruncated && end === undefined) return [evidenceMessages.taskLogTruncated()];
-  const from = Math.max(0, error < 0 ? own.length - maxLines : error - linesBeforeError);
-  return own.slice(from, from + maxLines);
+  const verdict = own.findLastIndex((text) => /^ERROR: Backup of VM \d+ failed/.test(text));
+  if (verdict >= 0) {
+    // Its reason can have several lines. What follows them is the cleanup, or the end of the job.
+    const after = own.findIndex((text, index) => index > verdict && !isError(text));
+    return selectTaskLines(after < 0 ? own : own.slice(0, after), verdict);
+  }
+  if (!isTruncated || end !== undefined) return selectTaskLines(own);
+  return [...(own.some(isError) ? selectTaskLines(own) : []), evidenceMessages.taskLogTruncated()];
+}
+
+function isError(text: string): boolean {
+  return text.startsWith('ERROR: ');
+}
+
+/**
+ * Selects the end of a log, and the failures before it. Of similar lines, it keeps the last.
+ *
+ * @param verdict the index of the error that ended a guest's backup, whose lines are the last ones.
+ */
+function selectTaskLines(texts: readonly string[], verdict?: number): string[] {
+  const reason = texts[verdict ?? -1]?.replace(/^.*? failed - /, '');
+  // The reason is also logged when it occurs, before the cleanup.
+  const occurrence = reason === undefined ? -1 : texts.lastIndexOf(`ERROR: ${reason}`);
+  const groups = new Map<string, { text: string; index: number; count: number }>();
+  texts.forEach((text, index) => {
+    if (index === occurrence) return;
+    const template = lineTemplate(text);
+    groups.set(template, { text, index, count: (groups.get(template)?.count ?? 0) + 1 });
+  });
+  const lines = [...groups.values()].sort((a, b) => a.index - b.index);
+  const before = (limit: number) => lines.filter(({ index }) => index < limit).slice(-linesBeforeError);
+  const ending = lines.filter(({ index }) => index >= (verdict ?? texts.length));
+  const errors = lines.filter(({ text }) => isError(text));
+  const byImportance = new Set([
+    ...ending.slice(0, 2),
+    ...ending.slice(-1),
+    ...before(occurrence >= 0 ? occurrence : (verdict ?? texts.length)),
+    ...errors.slice(0, 1),
+    ...errors.slice(-linesBeforeError),
+    ...lines.filter(({ text }) => statesFailure(text)).reverse(),
+    ...(verdict !== undefined ? [] : errors[0] === undefined ? lines : before(errors[0].index)).toReversed(),
+  ]);
+  return [...byImportance]
+    .slice(0, maxLines)
+    .sort((a, b) => a.index - b.index)
+    .map(excerptLineText);
 }
 
 /** Returns a failure as it may be published. */

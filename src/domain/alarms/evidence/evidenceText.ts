@@ -34,8 +34,8 @@ export function changeText({ type, name, before, after, user }: RecentChange): s
   return user === null ? change : messages.byUser({ change, user });
 }
 
-/** Returns a line of a journal with the number of similar ones. */
-export function excerptLineText({ text, count }: LogExcerpt['lines'][number]): string {
+/** Returns a line of a log with the number of similar ones. */
+export function excerptLineText({ text, count }: Omit<LogExcerpt['lines'][number], 'atMs'>): string {
   return count > 1 ? messages.repeated({ text, count }) : text;
 }
 

@@ -7,6 +7,7 @@ import {
   type TimedLine,
 } from '../../../../src/aggregator/alarms/evidence/selectLines.ts';
 import { decisiveLines, redactFailure } from '../../../../src/aggregator/alarms/evidence/taskExcerpt.ts';
+import { evidenceMessages } from '../../../../src/domain/alarms/evidence/evidenceMessages.ts';
 
 type Entry = readonly [seconds: number, text: string, isWarning?: boolean];
 
@@ -144,10 +145,49 @@ describe("the decisive part of a backup job's log", () => {
   const partOf = (vmid: number | null) => decisiveLines({ lines, isTruncated: false }, vmid);
 
   it('omits the guests that failed before their own part began', () => {
-    assert.deepEqual([partOf(101), partOf(null)], [lines.slice(1, 4), []]);
+    assert.deepEqual([partOf(101), partOf(null)], [lines.slice(1, 3), []]);
   });
 
   it('is only the error of such a guest', () => assert.deepEqual(partOf(100), lines.slice(0, 1)));
+});
+
+describe("the excerpt of a task's log", () => {
+  const excerpt = (...lines: string[]) => decisiveLines({ lines, isTruncated: false }, 101);
+  const routine = [...'ghijklmnop'].map((word) => `INFO: step ${word}`);
+  const start = 'INFO: Starting Backup of VM 101 (lxc)';
+  const verdict = 'ERROR: Backup of VM 101 failed - exit code 2';
+
+  it('has a failure that was logged long before the end, and nothing after the error', () => {
+    const cause = 'INFO: tar: ./private: Cannot open: Permission denied';
+    assert.deepEqual(excerpt(start, cause, ...routine, verdict, 'INFO: Failed at 2026-03-01 02:00:05'), [
+      cause,
+      ...routine.slice(-3),
+      verdict,
+    ]);
+  });
+
+  it('has the error that ended the task once, with the lines before it occurred', () => {
+    const lines = ['ERROR: the agent is not running', ...routine, 'ERROR: exit code 2'];
+    assert.deepEqual(excerpt(start, ...lines, 'INFO: aborting backup job', verdict), [
+      lines[0],
+      ...routine.slice(-3),
+      verdict,
+    ]);
+  });
+
+  it('folds progress lines, whatever their units', () => {
+    const progress = ['1% (512.0 MiB of 32.0 GiB) in 3s', '20% (6.4 GiB of 32.0 GiB) in 1m 3s'];
+    const lines = Array.from({ length: 20 }, (_, index) => `INFO: ${progress[index % 2]}`);
+    assert.deepEqual(excerpt('the deciding line', ...lines), [
+      'the deciding line',
+      evidenceMessages.repeated({ text: `INFO: ${progress[1]}`, count: 20 }),
+    ]);
+  });
+
+  it('has the first and the last error of a migration', () => {
+    const lines = excerpt('ERROR: the tunnel collapsed', ...routine, 'ERROR: migration aborted');
+    assert.deepEqual([lines[0], lines.at(-1)], ['ERROR: the tunnel collapsed', 'ERROR: migration aborted']);
+  });
 });
 
 describe('a long line', () => {
