@@ -34,7 +34,16 @@ interface OwnedLine {
   readonly owner: string | null;
 }
 
-const ranks = { proof: -1, ownFailure: 0, failureBeside: 1, own: 2, beside: 3, unusual: 4, routine: 5 };
+const ranks = {
+  proof: -1,
+  ownFailure: 0,
+  failureBeside: 1,
+  own: 2,
+  beside: 3,
+  unusual: 4,
+  companion: 5,
+  routine: 6,
+};
 const maxLines = 8;
 /** Routine lines, such as those of a guest's network devices, only fill an excerpt up to this size. */
 const minLines = 3;
@@ -79,7 +88,7 @@ export function rankLines(
   });
   const neighbors = nearestOwners(period);
   const foreign = findForeignReports(period);
-  return period.flatMap(({ line, owner }, index) => {
+  const ranked = period.flatMap(({ line, owner }, index) => {
     const neighbor = foreign.has(line) ? 'other' : neighbors[index];
     // The task itself is reported with its log.
     if ((owner ?? neighbor) === 'other' || /(?:\b(?:starting|end) task|:) UPID:/.test(line.message))
@@ -93,9 +102,13 @@ export function rankLines(
     else if (neighbor === 'own') rank = ranks.beside;
     else if (guestPrograms.has(line.program) || line.atMs < untilMs - unusualMs) return [];
     else if (isFailure(line) || (isKernel && vmid === null && names.length === 0)) rank = ranks.unusual;
-    else return [];
+    else rank = ranks.companion;
     return { ...line, rank, isOwn: owner === 'own' };
   });
+  // A new line without a sign of failure counts only if it was logged together with one.
+  const failures = ranked.filter((line) => line.rank === ranks.unusual && isFailure(line));
+  const moments = new Set(failures.map(({ atMs }) => atMs));
+  return ranked.filter(({ rank, atMs }) => rank !== ranks.companion || moments.has(atMs));
 }
 
 /** Ranks the last minutes of a boot: its very last lines, and what the kernel or a failing program logged before them. */

@@ -98,6 +98,18 @@ describe('the lines that evidence quotes', () => {
     );
   });
 
+  it('include a new line from the same second as a warning', () => {
+    const lines = [
+      "systemd[1]: a.service: State 'stop' timed out.",
+      'systemd[1]: Killing mfsmount.',
+    ] as const;
+    const usual = (seconds: number): Entry => [seconds, 'sshd[3]: session opened'];
+    assert.deepEqual(
+      select(vm101, usual(50), [380, 'ntpd[4]: synced'], [390, lines[0], true], usual(390), [390, lines[1]]),
+      lines,
+    );
+  });
+
   it('take a name as the subject only where it is not an ordinary word', () => {
     const own = "pvestatd[4]: storage 'local' is slow";
     assert.deepEqual(
