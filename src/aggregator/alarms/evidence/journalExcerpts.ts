@@ -57,7 +57,12 @@ export class JournalExcerpts {
       read.some(({ atMs }) => (atMs ?? fromMs) < fromMs),
     );
     const timed = await this.#withWarnings(node, untilMs + 1000, lines);
-    const ranked = rankLines(timed, { vmid: guest?.vmid ?? null, names, programs }, { fromMs, untilMs });
+    const isAboutNames = target.period === 'onset' && guest !== undefined && names.length > 0;
+    const ranked = rankLines(
+      timed,
+      { vmid: guest?.vmid ?? null, names, programs, isAboutNames },
+      { fromMs, untilMs },
+    );
     const hasEnded = target.period === 'stop' || target.period === 'crash';
     const proof = ranked.findLast((line) => hasEnded && guest && provesOutOfMemoryKill(line, guest.vmid));
     const quoted = quoteLines(ranked, proof);

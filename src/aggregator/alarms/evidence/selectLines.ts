@@ -21,6 +21,8 @@ export interface LineSubject {
   readonly vmid: number | null;
   readonly names: readonly string[];
   readonly programs: readonly string[];
+  /** Whether the problem is something that the guest lacks, which its ordinary activity does not explain. */
+  readonly isAboutNames?: boolean;
 }
 
 /** A line of the period, with its rank. The lowest is quoted first. */
@@ -72,7 +74,7 @@ const templateOf = ({ program, message }: JournalLine): string => `${program} ${
  */
 export function rankLines(
   lines: readonly TimedLine[],
-  { vmid, names, programs }: LineSubject,
+  { vmid, names, programs, isAboutNames = false }: LineSubject,
   { fromMs, untilMs }: { readonly fromMs: number; readonly untilMs: number },
 ): RankedLine[] {
   const earlierCounts = new Map<string, number>();
@@ -83,6 +85,7 @@ export function rankLines(
     if (line.atMs < fromMs || line.atMs > untilMs) return [];
     const vmids = guests[index] ?? [];
     const isNamed = [...programs, ...names].some((name) => mentions(line, name));
+    if (isAboutNames && vmids.length > 0 && !isNamed && !isFailure(line)) return { line, owner: 'other' };
     const owner = vmids.length === 0 ? (isNamed ? 'own' : null) : vmids.includes(vmid ?? 0) ? 'own' : 'other';
     return { line, owner };
   });

@@ -110,6 +110,19 @@ describe('the lines that evidence quotes', () => {
     );
   });
 
+  it("omit a guest's successful backup if the alarm is about its bridge", () => {
+    const own = 'kernel: vmbr1: port 1(tap101i0) entered disabled state';
+    assert.deepEqual(
+      select(
+        { ...vm101, names: ['vmbr1'], isAboutNames: true },
+        [200, 'pvescheduler[9]: INFO: Finished Backup of VM 101 (00:00:04)'],
+        [200, 'pvescheduler[9]: INFO: Backup job finished successfully'],
+        [300, own],
+      ),
+      [own],
+    );
+  });
+
   it('take a name as the subject only where it is not an ordinary word', () => {
     const own = "pvestatd[4]: storage 'local' is slow";
     assert.deepEqual(
