@@ -29,7 +29,7 @@ export const explainCommand = defineCommand<{ readonly report?: boolean }>(
       evidenceMessages[
         evidence ? 'nothingFound' : evidenceScopeOf(kind) === null ? 'none' : 'notCollected'
       ]();
-    const lines = evidence === undefined ? [] : evidenceLines(evidence);
+    const lines = evidence === undefined ? [] : evidenceLines(evidence, explanation);
     printResult(options, alarm, () =>
       options.report
         ? incidentReport(alarm).trimEnd().split('\n')

@@ -41,7 +41,6 @@ export const guestStateMessages = defineMessages('guestState', {
   startFailed: 'A start failed with "{error}".',
   startFailedNextStep: 'Fix the cause of the failed start, then start the guest.',
   failedToStart: 'Failed to start',
-  failedToStartExplanation: 'No task has requested since then that the guest stay off.',
   failedToStartNextStep: 'Fix the cause and start the guest, or acknowledge the alarm to leave it stopped.',
   notStartedAtBoot: 'Not started at boot',
   notStartedAtBootExplanation:

@@ -55,7 +55,7 @@ export const unexpectedStopStates = {
     guestStateMessages.failedToStart,
     'fail',
     'vm-outline',
-    guestStateMessages.failedToStartExplanation(),
+    guestStateMessages.stoppedExplanation(),
     guestStateMessages.failedToStartNextStep(),
   ),
   haError: stateView(

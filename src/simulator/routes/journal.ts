@@ -12,6 +12,7 @@ interface NumberedEntry extends JournalEntry {
 
 const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 const hourMs = 3_600_000;
+const errorPriority = 3;
 const infoPriority = 6;
 const rebootMarker = '-- Reboot --';
 
@@ -90,7 +91,7 @@ function entriesOf(view: ClusterView, node: SimNode): NumberedEntry[] {
       // A task that its node's failure has ended gets its status only after the boot.
       ...(endtime === undefined || status === 'unexpected status'
         ? []
-        : [{ atMs: endtime * 1000, text: `pvedaemon[${pid}]: <${user}> end task ${upid} ${status}` }]),
+        : taskEndEntries(endtime * 1000, `pvedaemon[${pid}]`, `<${user}> end task ${upid}`, status ?? '')),
     ]),
     ...(node.journal ?? []),
   ];
@@ -103,6 +104,16 @@ function entriesOf(view: ClusterView, node: SimNode): NumberedEntry[] {
       );
       return boot < 0 ? [] : { ...entry, atMs: entry.atMs + offsetMs, index, boot };
     });
+}
+
+/** Follows `fork_worker` and `log_task_result` in pve-common: a failed task logs its error twice, with the priority `err`. */
+function taskEndEntries(atMs: number, program: string, head: string, status: string): JournalEntry[] {
+  const end = { atMs, text: `${program}: ${head} ${status}` };
+  if (/^(?:OK$|WARNINGS)/.test(status)) return [end];
+  return [
+    { atMs, text: `${program}: ${status}`, priority: errorPriority },
+    { ...end, priority: errorPriority },
+  ];
 }
 
 function bootEntries({ bootedAtMs: atMs, kernel }: PastBoot): JournalEntry[] {

@@ -170,9 +170,10 @@ function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
 export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
   const { acknowledged } = alarm;
   const start = startOf(alarm);
+  const shown = alarm.kind === 'guestStopped' ? withoutGuesses(alarm, alarm.evidence) : alarm;
   const facts = [
-    ...alarmFacts(model, alarm.kind === 'guestStopped' ? withoutGuesses(alarm, alarm.evidence) : alarm),
-    ...evidenceFacts(model, alarm.clusterId, alarm.evidence),
+    ...alarmFacts(model, shown),
+    ...evidenceFacts(model, alarm.clusterId, alarm.evidence, shown.explanation),
   ];
   for (const { action } of alarm.actions)
     if (action.kind === 'nodeCommand')

@@ -30,10 +30,11 @@ export function evidenceFacts(
   model: FleetModel,
   clusterId: string | null,
   evidence: AlarmEvidence | undefined,
+  explanation = '',
 ): LineFact[] {
   if (evidence === undefined || clusterId === null) return [];
   const facts = evidence.subjects.flatMap((subject) =>
-    evidenceSections(subject).map(({ label, lines, logAtMs: atMs, upid }): LineFact => {
+    evidenceSections(subject, explanation).map(({ label, lines, logAtMs: atMs, upid }): LineFact => {
       const links: ActionButton[] = [];
       if (atMs !== undefined)
         links.push({

@@ -128,12 +128,16 @@ export class EvidenceReader {
       lastSeenRunningMs(history, detectedMs) + offsetMs,
     );
     const { task, untilMs, workedAtMs, firstFailedMs = Number.POSITIVE_INFINITY } = failure;
-    const findings = await this.#readJournal(target, failure);
     // They are redacted last, because the arguments of a failed command can name a setting.
     const failures = [
       ...(task === undefined ? [] : [await this.#describeTask(task, evidence.vmid)]),
       ...(storage === undefined ? [] : await this.#readStorageError(node, storage)),
     ];
+    const taskLog = await this.#readTaskLines(task);
+    const findings = await this.#readJournal(target, failure, [
+      ...failures.map(({ error }) => error),
+      ...taskLog,
+    ]);
     const isFailedStart = task !== undefined && isStartTask(task) && target.period === 'stop';
     const config =
       guest && isFailedStart ? await orNull(pveApi.guestConfig.read(this.#get, { node, ...guest })) : null;
@@ -162,7 +166,8 @@ export class EvidenceReader {
         config === null
           ? []
           : namedSettings(config, [
-              ...(await this.#readLoggedError(task)),
+              // Unlike the task's status, this line has the arguments of a failed command.
+              ...taskLog.filter((line) => line.startsWith('TASK ERROR')),
               ...failures.flatMap(({ error, lines }) => [error, ...lines]),
             ]),
       changes: changes.slice(0, maxChanges),
@@ -260,11 +265,16 @@ export class EvidenceReader {
       .sort((a, b) => b.startMs - a.startMs || (b.upid < a.upid ? -1 : 1));
   }
 
-  async #readJournal(target: EvidenceTarget, failure: Failure): Promise<Finding[]> {
+  async #readJournal(
+    target: EvidenceTarget,
+    failure: Failure,
+    reported: readonly string[],
+  ): Promise<Finding[]> {
     const { node, period } = target;
     if (this.#gaps.has('privilege')) return [];
     try {
-      if (period !== 'outage' && period !== 'restart') return [await this.#journal.around(target, failure)];
+      if (period !== 'outage' && period !== 'restart')
+        return [await this.#journal.around(target, failure, reported)];
       const bootMs = await this.#readBootMs(node);
       if (period === 'restart') {
         // The node may have booted again since.
@@ -313,10 +323,9 @@ export class EvidenceReader {
     };
   }
 
-  /** Unlike the status of a task that has been described, the last line of its log has the arguments of a failed command. */
-  async #readLoggedError(task: ClusterTask | undefined): Promise<string[]> {
-    const log = await this.#taskLogs.get(task?.upid ?? '')?.catch(() => undefined);
-    return log?.lines.filter((line) => line.startsWith('TASK ERROR')) ?? [];
+  /** Returns the unredacted log of a task that has been described. */
+  async #readTaskLines(task: ClusterTask | undefined): Promise<readonly string[]> {
+    return (await this.#taskLogs.get(task?.upid ?? '')?.catch(() => undefined))?.lines ?? [];
   }
 
   /** Listing a storage activates it, and so returns its error. Few storages have snippets, so a working one lists little. */

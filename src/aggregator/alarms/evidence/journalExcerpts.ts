@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { formatDuration } from '../../../base/format.ts';
+import { withoutCommandLines } from '../../../base/withoutCommandLines.ts';
 import type { LogExcerpt, SubjectEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import type { EvidenceTarget } from '../../../domain/alarms/evidence/evidenceTargets.ts';
@@ -48,8 +49,12 @@ export class JournalExcerpts {
     this.#clock = clock;
   }
 
-  /** Quotes what was logged about a subject. Rejects with `HttpFailure`. */
-  async around(target: EvidenceTarget, period: Period): Promise<Finding> {
+  /**
+   * Quotes what was logged about a subject. Rejects with `HttpFailure`.
+   *
+   * @param reported the errors and the task log that the evidence covers elsewhere.
+   */
+  async around(target: EvidenceTarget, period: Period, reported: readonly string[] = []): Promise<Finding> {
     const { node, guest, names, programs } = target;
     const fromMs = Math.floor(period.fromMs / 1000) * 1000;
     const untilMs = Math.floor(period.untilMs / 1000) * 1000;
@@ -65,10 +70,14 @@ export class JournalExcerpts {
     );
     const hasEnded = target.period === 'stop' || target.period === 'crash';
     const proof = ranked.findLast((line) => hasEnded && guest && provesOutOfMemoryKill(line, guest.vmid));
-    const quoted = quoteLines(ranked, proof);
+    const repeats = new Set(reported.map(withoutCommandLines).map(repeatKey));
+    const quoted = quoteLines(
+      ranked.filter((line) => line === proof || !repeats.has(repeatKey(line.message))),
+      proof,
+    );
     const params = { node: nameText(node), duration: formatDuration(untilMs - fromMs) };
     // Silence is a finding only about something that has ended, and that no failed task explains.
-    const isSilent = quoted.length === 0 && target.task === undefined && target.period !== 'onset';
+    const isSilent = ranked.length === 0 && target.task === undefined && target.period !== 'onset';
     const code = !isComplete ? 'flooded' : isSilent ? 'nothing' : null;
     return {
       excerpt: {
@@ -163,6 +172,14 @@ export class JournalExcerpts {
     this.#pages.set(key, page);
     return page;
   }
+}
+
+/** Returns what an error has in common in the journal and in a task's log, which add their own prefixes. */
+function repeatKey(text: string): string {
+  return text
+    .trim()
+    .replace(/^(?:TASK )?ERROR: /, '')
+    .slice(0, 200);
 }
 
 /** Returns the proof that HA's watchdog has ended a boot. Its lines have no priority, because they go to standard error. */

@@ -39,8 +39,12 @@ export function excerptLineText({ text, count }: Omit<LogExcerpt['lines'][number
   return count > 1 ? messages.repeated({ text, count }) : text;
 }
 
-/** Returns the sections about one subject, the most conclusive first. */
-export function evidenceSections(subject: SubjectEvidence): EvidenceSection[] {
+/**
+ * Returns the sections about one subject, the most conclusive first.
+ *
+ * @param explanation the text above them. A task's error that it quotes is not repeated.
+ */
+export function evidenceSections(subject: SubjectEvidence, explanation = ''): EvidenceSection[] {
   const { cause, failures, namedSettings, logs, changes, omittedChanges } = subject;
   const timed = (change: RecentChange): string => {
     const text = changeText(change);
@@ -54,7 +58,12 @@ export function evidenceSections(subject: SubjectEvidence): EvidenceSection[] {
     { label: messages.cause(), lines: cause === null ? [] : [own(cause.text)] },
     ...failures.map(({ title, error, lines, upid }) => ({
       label: messages.failure(),
-      lines: [own(messages.failureLine({ title, error })), ...lines.map(quote)],
+      lines: [
+        own(
+          upid !== null && explanation.includes(`"${error}`) ? title : messages.failureLine({ title, error }),
+        ),
+        ...lines.map(quote),
+      ],
       ...(upid !== null && { upid }),
     })),
     {
@@ -88,11 +97,11 @@ export function evidenceGapTexts({ gaps, omittedSubjects: count }: AlarmEvidence
   ];
 }
 
-/** Formats evidence as indented plain text. */
-export function evidenceLines(evidence: AlarmEvidence): string[] {
+/** Formats evidence as indented plain text, without the errors that the explanation above it quotes. */
+export function evidenceLines(evidence: AlarmEvidence, explanation = ''): string[] {
   return [
     ...evidence.subjects.flatMap((subject) => {
-      const lines = evidenceSections(subject).flatMap(({ label, lines }) => [
+      const lines = evidenceSections(subject, explanation).flatMap(({ label, lines }) => [
         `  ${label}`,
         ...lines.map(({ text }) => `    ${text}`),
       ]);

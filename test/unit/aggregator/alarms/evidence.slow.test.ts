@@ -312,6 +312,17 @@ describe('the evidence of an alarm', function () {
       assert.ok(!JSON.stringify([alarm, site.sent]).includes(secret));
     });
 
+    it('shows its error once', async () => {
+      site.guest(101).config.set('ide2', 'nas:iso/gone.iso,media=cdrom');
+      await failStart(101);
+      const { explanation, evidence = assert.fail() } = await current('guestStopped');
+      const error = evidence.subjects.find(({ vmid }) => vmid === 101)?.failures[0]?.error ?? assert.fail();
+      for (const above of ['', explanation]) {
+        const text = [above, ...evidenceLines(evidence, above)].join('\n');
+        assert.equal(text.split(error).length, 2, text);
+      }
+    });
+
     it('offers the fix of each guest in the row', async () => {
       for (const vmid of [101, 104]) await edit(vmid, { hotplug: 'memory' });
       for (const vmid of [101, 104]) await failStart(vmid);
