@@ -38,7 +38,14 @@ import { describeTasks } from '../../store/records/taskEvents.ts';
 import { guestChanges } from './guestChanges.ts';
 import { type Finding, JournalExcerpts, type Period } from './journalExcerpts.ts';
 import type { NodeVersions } from './nodeVersions.ts';
-import { decisiveLines, namedSettings, readTaskLog, redactFailure, type TaskLog } from './taskExcerpt.ts';
+import {
+  decisiveLines,
+  namedSettings,
+  readTaskLog,
+  redactFailure,
+  suspectBindMounts,
+  type TaskLog,
+} from './taskExcerpt.ts';
 
 /** Reads the evidence of one alarm. Unless a comment says otherwise, times are epoch milliseconds on the node's clock. */
 
@@ -141,6 +148,7 @@ export class EvidenceReader {
     const isFailedStart = task !== undefined && isStartTask(task) && target.period === 'stop';
     const config =
       guest && isFailedStart ? await orNull(pveApi.guestConfig.read(this.#get, { node, ...guest })) : null;
+    const bindMounts = config === null ? [] : suspectBindMounts(config, taskLog);
     // The changes have the aggregator's times. A boot that ends an outage is not one of its causes.
     const sinceMs = workedAtMs - offsetMs;
     const failedAtMs =
@@ -170,6 +178,7 @@ export class EvidenceReader {
               ...taskLog.filter((line) => line.startsWith('TASK ERROR')),
               ...failures.flatMap(({ error, lines }) => [error, ...lines]),
             ]),
+      ...(bindMounts.length > 0 && { bindMounts }),
       changes: changes.slice(0, maxChanges),
       omittedChanges: Math.max(0, changes.length - maxChanges),
       isStartUnchanged: isFailedStart && !own.hasChangedSince,

@@ -27,6 +27,7 @@ const linesPerPage = 1_000;
 const maxPages = 5;
 const maxLines = 8;
 const linesBeforeError = 3;
+const maxSettings = 3;
 const maxLineLength = 400;
 
 /** Reads a task's log up to a limit. Proxmox can only page from the beginning. Rejects with `HttpFailure`. */
@@ -111,7 +112,7 @@ export function redactFailure(failure: RelatedFailure): RelatedFailure {
   return { ...failure, error: redact(failure.error), lines: failure.lines.map(redact) };
 }
 
-/** Returns the settings whose volume, bridge, device or hook these lines name. */
+/** Returns the settings whose key, volume, bridge, device or hook these lines name. */
 export function namedSettings(config: RawRow, lines: readonly string[]): SubjectEvidence['namedSettings'] {
   // A quoted command line names every device of a VM.
   const text = lines
@@ -120,6 +121,8 @@ export function namedSettings(config: RawRow, lines: readonly string[]): Subject
   const words = new Set(text.split(/[\s'",=()]+/).flatMap((word) => [word, word.replace(/[:.]$/, '')]));
   const files = new Set([...words].map((word) => word.slice(word.lastIndexOf('/') + 1)));
   const isNamed = (key: string, value: string): boolean => {
+    // Other keys, such as `memory`, are also ordinary words.
+    if ((/\d$/.test(key) || key === 'rootfs') && words.has(key)) return true;
     const parts = parsePropertyString(value);
     if (/^net\d+$/.test(key)) return words.has(parts.pairs.get('bridge') ?? ' ');
     if (/^(?:hostpci|usb|dev)\d+$/.test(key))
@@ -142,6 +145,22 @@ export function namedSettings(config: RawRow, lines: readonly string[]): Subject
     ...Object.entries(parseGuestConfig(config).values).filter(([key, value]) => isNamed(key, value)),
     ...rawOptions.filter(([key]) => words.has(key)),
   ]
-    .slice(0, 3)
-    .map(([key, value]) => ({ key: plainText(key, 60), value: plainText(redactSetting(key, value), 200) }));
+    .slice(0, maxSettings)
+    .map(toSetting);
+}
+
+/** Returns a container's bind mounts if its pre-start hook has failed. That hook mounts them, and logs no reason. */
+export function suspectBindMounts(
+  config: RawRow,
+  lines: readonly string[],
+): SubjectEvidence['namedSettings'] {
+  if (!lines.some((line) => line.includes('lxc.hook.pre-start'))) return [];
+  return Object.entries(parseGuestConfig(config).values)
+    .filter(([key, value]) => busOf(key) === 'mp' && volumeOf(parsePropertyString(value)).startsWith('/'))
+    .slice(0, maxLines)
+    .map(toSetting);
+}
+
+function toSetting([key, value]: readonly [string, string]): SubjectEvidence['namedSettings'][number] {
+  return { key: plainText(key, 60), value: plainText(redactSetting(key, value), 200) };
 }

@@ -56,6 +56,11 @@ const recentChangeSchema = lazyObject(() => ({
 }));
 export type RecentChange = z.infer<typeof recentChangeSchema>;
 
+const settingSchema = lazyObject(() => ({
+  key: z.string().describe('The key in Proxmox.'),
+  value: z.string().describe('Its redacted value.'),
+}));
+
 const subjectEvidenceSchema = lazyObject(() => ({
   label: z.string().describe('The guest, node or storage, such as `VM 101 (web-1)`.'),
   vmid: lenientNumber.describe('`null` for a node or a storage.'),
@@ -76,12 +81,12 @@ const subjectEvidenceSchema = lazyObject(() => ({
     .describe('Set only if one of the quoted lines proves it.'),
   logs: lenientRows(logExcerptSchema).describe("What the node's journal has."),
   failures: lenientRows(relatedFailureSchema).describe('What else has failed.'),
-  namedSettings: lenientRows(
-    z.object({
-      key: z.string().describe('The key in Proxmox.'),
-      value: z.string().describe('Its redacted value.'),
-    }),
-  ).describe("The guest's settings that its failed start names."),
+  namedSettings: lenientRows(settingSchema).describe("The guest's settings that its failed start names."),
+  bindMounts: z
+    .array(settingSchema)
+    .optional()
+    .catch(undefined)
+    .describe("A container's bind mounts, if its start has failed in the hook that mounts them."),
   changes: lenientRows(recentChangeSchema).describe('What changed before the failure, newest first.'),
   omittedChanges: z.number().catch(0).describe('The number of further changes.'),
   isStartUnchanged: z

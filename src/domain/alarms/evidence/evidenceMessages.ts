@@ -27,6 +27,7 @@ export const evidenceMessages = defineMessages('evidence', {
   loggedBeforeBoot: 'Before the restart',
   failure: 'Failure',
   namedSettings: 'Named in the error',
+  bindMounts: 'Bind mounts',
   changed: 'Changed',
   notRead: 'Not read',
   failureLine: '{title}: {error}',

@@ -45,7 +45,7 @@ export function excerptLineText({ text, count }: Omit<LogExcerpt['lines'][number
  * @param explanation the text above them. A task's error that it quotes is not repeated.
  */
 export function evidenceSections(subject: SubjectEvidence, explanation = ''): EvidenceSection[] {
-  const { cause, failures, namedSettings, logs, changes, omittedChanges } = subject;
+  const { cause, failures, namedSettings, bindMounts = [], logs, changes, omittedChanges } = subject;
   const timed = (change: RecentChange): string => {
     const text = changeText(change);
     const until = formatDayAndTime(change.atMs);
@@ -70,6 +70,7 @@ export function evidenceSections(subject: SubjectEvidence, explanation = ''): Ev
       label: messages.namedSettings(),
       lines: namedSettings.map((setting) => quote(messages.setting(setting))),
     },
+    { label: messages.bindMounts(), lines: bindMounts.map((setting) => quote(messages.setting(setting))) },
     ...logs.map(({ period, lines, note, untilMs }) => ({
       label: period === 'previousBoot' ? messages.loggedBeforeBoot() : messages.logged(),
       lines: [

@@ -33,6 +33,18 @@ const decidingFacts: Readonly<Record<string, readonly [string, ...RegExp[]]>> = 
   'storage-skipped': ['guestCannotStart', /unsupported type 'vendor'/, /libpve-storage-perl: 9.1.0 → 9.1.1/],
 };
 
+const laterFolder = referenceData('findings/0.8.0/field/');
+
+/** The later reports that concern evidence. */
+const laterFacts: typeof decidingFacts = {
+  'bind-mount-missing': ['guestStopped', /^ +mp0: \/run\/share/m],
+  'image-as-disk': ['guestStopped', /^ +ide2: local:iso\/loader.iso/m],
+  'kernel-oops': ['nodeRestarted', /BUG: unable/, /report from the kernel/, /^Next step: .*kernel's report/m],
+  'long-error': ['backupFailed', /could not activate the snapshot.*the resource file is invalid/s],
+  'mount-killed': ['storageUnavailable', /Killing process 4711 \(mfsmount\)/],
+  'unreadable-file': ['backupFailed', /private: Cannot open: Permission denied/],
+};
+
 describe('the evidence of publicly reported failures', function () {
   this.timeout(60_000);
 
@@ -41,8 +53,9 @@ describe('the evidence of publicly reported failures', function () {
     assert.deepEqual(names.sort(), Object.keys(decidingFacts));
   });
 
-  for (const [name, [kind, ...facts]] of Object.entries(decidingFacts))
-    itWith(folder)(`shows the deciding fact of ${name}`, async () => {
+  for (const [name, [kind, ...facts]] of Object.entries({ ...decidingFacts, ...laterFacts })) {
+    const source = name in laterFacts ? laterFolder : folder;
+    itWith(source)(`shows the deciding fact of ${name}`, async () => {
       let text = '';
       await playFieldReport(
         name,
@@ -53,12 +66,14 @@ describe('the evidence of publicly reported failures', function () {
             text = [
               alarm.summary,
               `First fix: ${alarm.remedies?.[0]?.title}`,
+              `Next step: ${alarm.nextStep}`,
               ...evidenceLines(evidence),
             ].join('\n');
         },
-        folder,
+        source,
       );
       for (const fact of facts) assert.match(text, fact);
       assert.equal(/^ {2}Cause$/m.test(text), name === 'out-of-memory', text);
     });
+  }
 });
