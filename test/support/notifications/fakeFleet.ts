@@ -116,6 +116,7 @@ export class FakeFleet {
         pollIntervalMs: () => 5_000,
         hasLeftBackupTarget: () => false,
         hasBootedSince: () => false,
+        hasRestartedSince: () => false,
         hasCluster: (key) => key !== this.removedCluster,
         clusters: () => clusters,
         isCutOff: () => false,

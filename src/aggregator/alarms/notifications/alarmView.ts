@@ -20,6 +20,8 @@ export interface AlarmView {
   hasLeftBackupTarget(alarm: FleetAlarm): boolean;
   /** Whether a cluster has at least `minNodes` nodes, and none is known to have been up since before a time. */
   hasBootedSince(cluster: string, epochMs: number, minNodes: number): boolean;
+  /** Whether a restart without a shutdown was detected since a time, for the node with this display name. */
+  hasRestartedSince(cluster: string, node: string, epochMs: number): boolean;
   /** Returns the poll interval of the clusters. */
   pollIntervalMs(): number;
   /** Whether an alarm must wait, because this process has only just woken up or regained contact. */

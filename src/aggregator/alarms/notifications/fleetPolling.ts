@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { isNoResponse, mayBeWrongServer } from '../../../contract/model/networkFailure.ts';
 import { backupTargetOf } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { nameText } from '../../../domain/text/labels.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
 import type { AlarmEngine } from '../engine/alarmEngine.ts';
 import type { FleetPolling } from './notificationService.ts';
@@ -40,6 +41,12 @@ export function createFleetPolling(
         )
       );
     },
+    hasRestartedSince: (key, name, epochMs) =>
+      collector
+        .records(key)
+        ?.clusters[0]?.checks?.restartsAfterOutage?.some(
+          ({ node, detectedMs }) => nameText(node) === name && detectedMs >= epochMs,
+        ) === true,
     isCutOff(key) {
       const code = collector.records(key)?.clusters[0]?.freshness.error?.code;
       return code !== undefined && (isNoResponse(code) || mayBeWrongServer(code));

@@ -443,10 +443,10 @@ export class IncidentTracker {
         summary: messages.clusterAlarm({ summary, cluster: cluster ?? '' }),
         isAnnounced: true,
       });
-    const returned = findReturn(incident.alarm, alarms);
-    const restartedNodes = returned
-      ? [returned.subject]
-      : this.#coldStarts.takeRestarts(incident.alarm, alarms);
+    const { kind, cluster, subject } = incident.alarm;
+    const hasRestarted =
+      kind === 'nodeLost' && this.#view.hasRestartedSince(cluster ?? '', subject, incident.startedAtMs);
+    const restartedNodes = hasRestarted ? [subject] : this.#coldStarts.takeRestarts(incident.alarm, alarms);
     return {
       change: 'resolved',
       atMs: this.#clock.now(),
@@ -492,14 +492,4 @@ function toBaseline(alarm: FleetAlarm): Incident['baseline'] {
 /** Whether a risk has become a total outage. A single fenced node needs no message, because the first one predicts it. */
 function areAllDown({ guests }: FleetAlarm): boolean {
   return guests.every(({ isDown }) => isDown);
-}
-
-/** Returns the alarm that reports the restart with which a node's outage has ended. */
-function findReturn(lost: FleetAlarm, alarms: readonly FleetAlarm[]): FleetAlarm | undefined {
-  return lost.kind === 'nodeLost'
-    ? alarms.find(
-        ({ kind, cluster, subject }) =>
-          kind === 'nodeReturned' && cluster === lost.cluster && subject === lost.subject,
-      )
-    : undefined;
 }

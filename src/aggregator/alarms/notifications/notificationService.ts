@@ -28,7 +28,10 @@ import { sendTestMessage } from './testNotification.ts';
 
 /** The state of cluster polling that the notification service depends on. */
 export interface FleetPolling
-  extends Pick<AlarmView, 'hasCluster' | 'hasBootedSince' | 'hasLeftBackupTarget' | 'pollIntervalMs'>,
+  extends Pick<
+      AlarmView,
+      'hasCluster' | 'hasBootedSince' | 'hasRestartedSince' | 'hasLeftBackupTarget' | 'pollIntervalMs'
+    >,
     ClusterContact {
   /** Keeps all clusters polled until the handle is disposed. */
   watch(): Disposable;
@@ -86,6 +89,7 @@ export class NotificationService {
           : alarms.canConfirmEnd(alarm) && !this.#coverageAlarms.isPending(alarm),
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
+      hasRestartedSince: (...args) => polling.hasRestartedSince(...args),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),
       hasBootedSince: (key, epochMs, minNodes) => polling.hasBootedSince(key, epochMs, minNodes),

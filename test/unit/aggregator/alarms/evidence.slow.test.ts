@@ -222,6 +222,27 @@ describe('the evidence of an alarm', function () {
     assert.equal(returns.filter((body) => expected.test(body)).length, 1, returns.join('\n\n'));
   });
 
+  it('does not explain a later outage with an earlier crash', async () => {
+    await start({ ha: 0 });
+    const isolate = (isIsolated: boolean) =>
+      site.command((world, nowMs) => world.setNodeIsolated(site.node(1).name, isIsolated, nowMs));
+    setPower(1, false);
+    await site.run(2 * minuteMs);
+    setPower(1, true);
+    await site.run(11 * minuteMs);
+    isolate(true);
+    await site.run(2 * minuteMs);
+    isolate(false);
+    await site.run(2 * minuteMs);
+    const ends = site.sent.filter(
+      ({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'nodeLost',
+    );
+    assert.deepEqual(
+      ends.map(({ restartedNodes }) => restartedNodes),
+      [[site.node(1).name], undefined],
+    );
+  });
+
   it("adds no message about a node's return to a channel that has not opted in", async () => {
     await start({}, () => {
       site.config.notifications = { channels: [{ ...recordedChannel, minSeverity: 'info' }] };
