@@ -7,6 +7,7 @@ import { Readable } from 'node:stream';
 import { mock } from 'node:test';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { operatorMessages } from '../../src/cli/operator/operatorMessages.ts';
 import { withExecutorLease } from '../../src/cli/rolling/executorLease.ts';
 import { withServer } from '../../src/cli/serverConnection.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
@@ -125,6 +126,15 @@ describe('proxbox', function () {
         line,
       );
     assert.ok((await exits(failed, 'stop 110')).stderr.split('\n').some((text) => warning.test(text)));
+  });
+
+  it('does not call a stop safe beside a guest that could not start again', async () => {
+    const line = 'ok-to-stop pve2 --ignore-guests';
+    const headline = async () => (await exits(ok, line)).stdout.split('\n')[0];
+    assert.equal(await headline(), operatorMessages.safe({ node: 'pve2' }));
+    guest(110).config.set('ide2', 'local:iso/gone.iso,media=cdrom');
+    await eventually(headline, (text) => text === operatorMessages.safeForCluster({ node: 'pve2' }));
+    assert.equal((await json(line)).verdict, 'safe');
   });
 
   it('allows stopping a node only while it is drained', async () => {

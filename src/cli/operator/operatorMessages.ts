@@ -280,6 +280,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   readyWithWarnings: '{node} can be put in maintenance, with warnings.',
   notReady: '{node} is not ready for maintenance.',
   safe: 'It is safe to stop {node}.',
+  safeForCluster: 'The cluster can tolerate stopping {node}, but some of its guests may not start again.',
   unsafe: 'It is not safe to stop {node}.',
   verdictUnknown: 'The effect of stopping {node} is unknown.',
   guestsIgnored: 'The guests on the node were not checked.',

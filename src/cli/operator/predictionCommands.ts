@@ -126,11 +126,13 @@ export const okToStopCommand = defineCommand<{
       result = await check().finally(() => showProgress(''));
     }
     const [code, headline] = verdicts[result.verdict];
+    const { verdict, warnings = [] } = result;
+    const hasWarnings = warnings.length > 0;
     printResult(options, { cluster: cluster ?? options.cluster ?? null, node, ...result }, () => [
-      headline({ node }),
-      ...(result.warnings ?? []),
+      (verdict === 'safe' && hasWarnings ? messages.safeForCluster : headline)({ node }),
+      ...warnings,
       ...result.reasons,
-      ...(options.ignoreGuests ? [messages.guestsIgnored()] : []),
+      ...(options.ignoreGuests && !hasWarnings ? [messages.guestsIgnored()] : []),
     ]);
     return code;
   },
