@@ -115,6 +115,7 @@ export class FakeFleet {
       polling: {
         pollIntervalMs: () => 5_000,
         hasLeftBackupTarget: () => false,
+        hasLostGuest: () => false,
         hasBootedSince: () => false,
         hasRestartedSince: () => false,
         hasCluster: (key) => key !== this.removedCluster,

@@ -1,5 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { isNoResponse, mayBeWrongServer } from '../../../contract/model/networkFailure.ts';
+import { alarmKind, isAlarmKind } from '../../../domain/alarms/alarmKinds.ts';
 import { backupTargetOf } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
@@ -28,6 +29,16 @@ export function createFleetPolling(
       if (target === null) return false;
       const index = collector.backups(alarm.cluster ?? '')?.reader.index();
       return alarm.guests.some(({ vmid }) => index?.hasLeftTarget(vmid, target));
+    },
+    hasLostGuest({ kind, cluster, guests }) {
+      const records = collector.records(cluster ?? '');
+      if (records === null || !isAlarmKind(kind)) return false;
+      if (!['backups', 'replication'].includes(alarmKind(kind).area)) return false;
+      const listed = new Set(records.guests.map(({ vmid }) => vmid));
+      const missing = guests.filter(({ vmid }) => !listed.has(vmid));
+      const { lostGuests = [], isLossCheckPending } = records.clusters[0]?.checks ?? {};
+      if (missing.some(({ vmid }) => lostGuests.some((lost) => lost.vmid === vmid))) return true;
+      return missing.length > 0 && isLossCheckPending ? null : false;
     },
     hasBootedSince(key, epochMs, minNodes) {
       const nodes = collector.records(key)?.nodes ?? [];

@@ -229,7 +229,7 @@ export class IncidentTracker {
         continue;
       if (this.#coldStarts.delays(alarm)) continue;
       if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
-      const isConfirmed = this.#view.canConfirmEnd(alarm);
+      const isConfirmed = this.#view.canConfirmEnd(alarm) && this.#view.hasLostGuest(alarm) !== null;
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       const absentSinceMs = markPending(key, 'resolved');
       const delayMs = incident.isFlapping ? stableAfterMs : 0;
@@ -242,7 +242,8 @@ export class IncidentTracker {
     for (const { incident, unfinished } of ends) {
       const { alarm } = incident;
       const event = this.#resolve(incident, alarms, unfinished);
-      if (hasLeftItsJob(alarm, alarms)) events.push({ ...event, isUnmonitored: true, hasNoJob: true });
+      if (this.#view.hasLostGuest(alarm)) events.push({ ...event, isUnmonitored: true, hasLostGuest: true });
+      else if (hasLeftItsJob(alarm, alarms)) events.push({ ...event, isUnmonitored: true, hasNoJob: true });
       else if (this.#view.hasLeftBackupTarget(alarm))
         events.push({ ...event, isUnmonitored: true, hasLeftTarget: true });
       else events.push(event);

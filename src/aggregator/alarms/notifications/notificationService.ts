@@ -30,7 +30,12 @@ import { sendTestMessage } from './testNotification.ts';
 export interface FleetPolling
   extends Pick<
       AlarmView,
-      'hasCluster' | 'hasBootedSince' | 'hasRestartedSince' | 'hasLeftBackupTarget' | 'pollIntervalMs'
+      | 'hasCluster'
+      | 'hasBootedSince'
+      | 'hasRestartedSince'
+      | 'hasLostGuest'
+      | 'hasLeftBackupTarget'
+      | 'pollIntervalMs'
     >,
     ClusterContact {
   /** Keeps all clusters polled until the handle is disposed. */
@@ -90,6 +95,7 @@ export class NotificationService {
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasRestartedSince: (...args) => polling.hasRestartedSince(...args),
+      hasLostGuest: (alarm) => polling.hasLostGuest(alarm),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),
       hasBootedSince: (key, epochMs, minNodes) => polling.hasBootedSince(key, epochMs, minNodes),

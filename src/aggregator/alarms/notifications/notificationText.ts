@@ -142,11 +142,13 @@ function changeLines({
   isUnmonitored,
   hasNoJob,
   hasLeftTarget,
+  hasLostGuest,
   restartedNodes,
   isRateLimited,
   incident,
 }: IncidentEvent): string[] {
   const { alarm, startedAtMs } = incident;
+  if (hasLostGuest) return [messages.lostGuestNote()];
   if (hasLeftTarget) return [messages.leftTargetNote()];
   if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
   if (change === 'resolved' && reportsLostData(alarm)) return [messages.dataNotRecovered()];

@@ -43,6 +43,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   mentionEnded: 'An earlier message listed this problem as ongoing. It has now ended.',
   leftTargetNote:
     'The problem was not fixed. At least one of its guests is not backed up by that job or to that storage anymore.',
+  lostGuestNote: 'The problem was not fixed. At least one of its guests has vanished without being deleted.',
   noJobNote: 'At least one of its guests is no longer in any enabled backup job, and will not be backed up.',
   unmonitoredNote:
     'The cluster was removed or renamed, or this channel no longer covers the alarm. The problem may still exist.',

@@ -66,6 +66,8 @@ export const incidentEventSchema = z.object({
   hasNoJob: z.boolean().optional(),
   /** Set instead of `hasNoJob` if the guest has left only the job or the storage that had the problem. */
   hasLeftTarget: z.boolean().optional(),
+  /** Set instead of either if a guest has vanished without being deleted. */
+  hasLostGuest: z.boolean().optional(),
   /** The lines of the alarm's evidence, if the channel has opted in. */
   evidence: z.array(z.string()).optional(),
   /** Set for a `reminder` that only brings the evidence, which was read after the alarm was sent. */

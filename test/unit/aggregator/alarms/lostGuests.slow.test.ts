@@ -15,6 +15,7 @@ import {
   endTask,
   migrate,
   rename,
+  runBackups,
 } from '../../../support/alarmLifecycle/steps.ts';
 import { enableAllWrites, planFor, recover, setPower } from '../../../support/recovery/recover.ts';
 
@@ -96,6 +97,34 @@ describe('lost guests', function () {
     await expectLost();
     assert.deepEqual(sent(), ['started', 'resolved']);
   });
+
+  const fates = {
+    'is lost': [lose, true],
+    'is lost during an outage': [
+      async () => {
+        await setPower(site, false, site.nodes, 120_000);
+        reinstall(site.actualState);
+        await setPower(site, true, site.nodes, 120_000);
+      },
+      true,
+    ],
+    'is deleted': [() => perform(site, destroy(101)), undefined],
+  } as const;
+  for (const [fate, [end, isLost]] of Object.entries(fates))
+    it(`${isLost ? 'do not resolve' : 'resolve'} the failed backup of a guest that ${fate}`, async () => {
+      await open();
+      await perform(site, runBackups({ errors: new Map([[101, 'broken pipe']]) }));
+      await site.run(saveMs);
+      await end();
+      await site.refresh();
+      await site.run(saveMs);
+      assert.deepEqual(
+        site.sent
+          .filter(({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'backupFailed')
+          .map(({ isUnmonitored, hasLostGuest }) => [isUnmonitored, hasLostGuest]),
+        [[isLost, isLost]],
+      );
+    });
 
   it('delay the all-clear while the tasks cannot be read', async () => {
     await open();
