@@ -177,6 +177,13 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The guests that were recovered elsewhere, and were last read without Start at boot.'),
+  guestsStayingOff: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The stopped guests on nodes that have just booted, which neither HA nor Start at boot will start.',
+    ),
   lostGuests: z
     .array(lostGuestSchema)
     .optional()

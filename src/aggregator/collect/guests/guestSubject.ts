@@ -164,7 +164,9 @@ export class GuestSubject implements Subject<SavedGuests> {
     // Without the tasks of other users, a crash cannot be distinguished from a shutdown.
     if (!reader.onlyMyGuests)
       this.stops.observe(guests, clock.now(), readAtMs, nodes, unlistedVmids(clusters[0]));
+    const guestsStayingOff = this.#stopCauses.stayingOff;
     return {
+      ...(guestsStayingOff.length > 0 && { guestsStayingOff }),
       fullFilesystems: this.#filesystems.full.list,
       staleLocks: this.#locks.stale,
       stalledSnapshots: this.#locks.stalled,

@@ -91,7 +91,9 @@ export const nodeKinds = {
     description:
       'A node is back, but some of its guests have not started yet. After a brief outage of a flapping node, channels receive it at once as critical.',
     severities: ['info'],
-    remedy: remedy.step('None is needed.'),
+    remedy: remedy.step(
+      'Start the guests that are not set to start at boot. The alarm offers that for those guests.',
+    ),
     area: 'nodes',
     order: 130,
     outageRole: 'guestOutage',

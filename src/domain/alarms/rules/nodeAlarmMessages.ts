@@ -45,6 +45,8 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   wasReset: 'back online after a restart',
   wasResetExplanation: 'The node restarted during its last outage, and so did its guests.',
   backOnlineNextStep: 'Wait for the guests to start. Manually start any that are not set to start at boot.',
+  willNotStart: '{names} {count:is|are} not set to start at boot, and will stay off.',
+  willNotStartNextStep: 'Start {names}.',
   plannedUnreachable: 'Unreachable (planned)',
   plannedUnreachableWithAge: 'Unreachable for {age} (planned)',
   plannedUnreachableExplanation:

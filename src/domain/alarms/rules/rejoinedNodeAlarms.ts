@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../base/format.ts';
+import { joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import { flappingThreshold } from '../../model/nodeDepartures.ts';
 import { readToleranceMs } from '../../model/nodeOutages.ts';
@@ -7,11 +8,12 @@ import { unexpectedStopReason } from '../../states/guestStates.ts';
 import { isRecoverable, shouldBeRunning } from '../../states/haResourceStates.ts';
 import { bootTimeOf, isNotReporting } from '../../states/nodeStates.ts';
 import { nameText } from '../../text/labels.ts';
-import { type Alarm, clusterAlarm } from '../alarm.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
-import { toAlarmGuests, withUnknownStatus } from '../guestNames.ts';
+import { toAlarmGuests, vmidOf, withUnknownStatus } from '../guestNames.ts';
 import { nodeAlarmMessages as messages } from './nodeAlarmMessages.ts';
+import { startButtons } from './startObstacleAlarms.ts';
 
 /** The alarm rule for a node that is back online while its guests are still stopped. */
 
@@ -50,6 +52,8 @@ export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
       nextStep: messages.backOnlineNextStep(),
       textIncludesAllGuests: count <= maxNames,
       guests,
+      ...(!isNotReporting(node) &&
+        describeManualStarts(input, guests, messages.backOnlineExplanation({ count, names }))),
       ...(isNotReporting(node) && {
         impact: messages.guestsUnknown.message({ count }),
         explanation: messages.notReportedSinceReturn({ names }),
@@ -57,6 +61,29 @@ export function rejoinedNodeAlarms(input: AlarmContext): Alarm[] {
       }),
     });
   });
+}
+
+/** Offers to start the guests that nothing else will start. Waiting is right only for the others. */
+function describeManualStarts(
+  input: AlarmContext,
+  guests: readonly AlarmGuest[],
+  explanation: string,
+): Pick<Alarm, 'explanation' | 'nextStep' | 'actions'> | null {
+  const stayingOff = new Set(input.entry.record.checks?.guestsStayingOff);
+  const manual = guests.filter(({ id }) => stayingOff.has(vmidOf(id)) && !input.source.guest(id)?.isReplaced);
+  if (manual.length === 0) return null;
+  const names = formatNameList(
+    manual.map(({ name }) => name),
+    maxNames,
+  );
+  return {
+    explanation: joinSentences(explanation, messages.willNotStart({ names, count: manual.length })),
+    nextStep: messages.willNotStartNextStep({ names }),
+    actions: startButtons(
+      input,
+      manual.map(({ id }) => id),
+    ),
+  };
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   minuteMs,
   operate,
   powerOff,
+  reboot,
   runBackups,
   skipTime,
   wait,
@@ -142,6 +143,16 @@ describe('the evidence and the first fix of each kind of alarm', function () {
       await change(fail);
       assert.ok(isPremature());
     });
+  });
+
+  it('offers to start the guest that a planned reboot has left off', async () => {
+    await stage('guestsStarting', [operate(102, 'config', { onboot: 0 }), reboot(2)]);
+    assert.deepEqual(
+      alarmOf('guestsStarting').remedies?.map(({ verb, vmids }) => [verb, vmids]),
+      [['start', [102]]],
+    );
+    await change(operate(102, 'status/start'));
+    assert.ok(!all().some(({ kind }) => kind === 'guestsStarting'));
   });
 
   it('offers no backup option for a bind mount', async () => {
