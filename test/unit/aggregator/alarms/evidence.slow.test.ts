@@ -275,6 +275,17 @@ describe('the evidence of an alarm', function () {
     );
   });
 
+  it('points to the cluster network if a fenced node had lost quorum', async () => {
+    await start({ ha: 6 });
+    const node = site.node(1).name;
+    site.command((world, nowMs) => world.setNodeIsolated(node, true, nowMs));
+    log('pmxcfs[372]: [status] notice: node lost quorum');
+    await site.run(3 * minuteMs);
+    site.command((world, nowMs) => world.setNodeIsolated(node, false, nowMs));
+    await site.run(4 * minuteMs);
+    assert.equal((await current('nodeReturned')).nextStep, evidenceMessages.quorumNextStep({ node }));
+  });
+
   it('reaches a channel that has opted in once, without delaying the alarm', async () => {
     await start({ nodes: 1 }, () => {
       site.config.notifications = { channels: [{ ...recordedChannel, evidence: true }] };
