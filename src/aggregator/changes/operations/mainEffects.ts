@@ -47,7 +47,7 @@ const powersOff =
   (format: { finding(): Finding }): MainEffects =>
   async ({ subject, probe }) => {
     const running = await readRunningGuests(probe, subject.node ?? '');
-    const managed = running.filter(({ haState }) => haState !== null).length;
+    const managed = running.filter(({ haState }) => haState != null && haState !== 'ignored').length;
     const count = running.length - managed;
     return [
       ...(count === 0 ? [] : [messages.guestsGoDown.finding({ count })]),
