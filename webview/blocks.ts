@@ -1,4 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import { confirmationInputs } from '../src/contract/changePreview.ts';
 import type { Block, SectionBlock, TableChange } from '../src/contract/page.ts';
 import { renderBanner } from './banners.ts';
 import { renderButtons } from './button.ts';
@@ -8,8 +9,10 @@ import { renderChoices, renderFilter, renderNumberField } from './controls.ts';
 import { renderFacts } from './facts.ts';
 import { renderForm } from './form/form.ts';
 import { heading } from './heading.ts';
+import { sendAction } from './host.ts';
 import { LineChart, renderChart } from './lineChart.ts';
 import { renderList } from './listTable.ts';
+import { renderConfirmation, renderPreview } from './preview.ts';
 import { renderLine } from './richText.ts';
 import { rowContext } from './rowContext.ts';
 import { chartLegend, StripChart } from './stripChart.ts';
@@ -55,6 +58,16 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       return renderFacts(block.facts);
     case 'form':
       return renderForm(block, (child) => renderBlock(child, level + 1));
+    case 'preview':
+      return renderPreview(block);
+    case 'confirmation':
+      return renderConfirmation(block, (text) =>
+        sendAction({
+          kind: 'input',
+          name: confirmationInputs[text === null ? 'cancel' : 'confirm'],
+          value: text ?? '',
+        }),
+      );
     case 'chart':
       return renderChart(block, true);
     case 'tiles':

@@ -1,3 +1,4 @@
+import type { ConfirmationBlock, PreviewBlock } from './changePreview.ts';
 import type { MapBlock } from './clusterMap.ts';
 import type { ColumnPriority } from './columnPriority.ts';
 import type { CountdownMilestone } from './countdown.ts';
@@ -415,6 +416,8 @@ export type Block =
   | ColumnsBlock
   | FactsBlock
   | FormBlock
+  | PreviewBlock
+  | ConfirmationBlock
   | ChartBlock
   | ChoicesBlock
   | MapBlock

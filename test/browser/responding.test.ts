@@ -113,7 +113,9 @@ describe('the browser console', () => {
     await page.locator('[aria-invalid=true]').waitFor();
     assert.deepEqual(await screenFaults(page, 'confirmation'), []);
     assert.equal((await read('/intent/deletion-requests/1')).state, 'pending');
-    await answer(page, '150');
+    await page.emulateMedia({ colorScheme: 'dark' });
+    assert.deepEqual(await screenFaults(page, 'confirmation-dark'), []);
+    await answer(page, 'scratch');
     await page.locator('.toast.info').waitFor();
     assert.equal((await read('/intent/deletion-requests/1')).state, 'approved');
     assert.ok(guest(150));

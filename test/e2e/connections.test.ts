@@ -205,7 +205,7 @@ describe('a connection to Proxmox nodes', function () {
     );
     await planned.getByText(applyButton).first().waitFor();
     await workbench.runCommand('Proxbox: Apply Plan…');
-    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
+    await workbench.confirmPlan('lab');
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);
     await running

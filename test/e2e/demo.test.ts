@@ -93,12 +93,12 @@ describe('the demo in a workbench', function () {
       `${planPageMessages.planTitle()}: new.proxbox-intent.yaml → lab`,
     );
     await plan.getByRole('button', { name: changeTextMessages.applyButton({ count: 3 }) }).click();
-    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
+    await workbench.confirmPlan('lab');
     await frame.getByRole('button', { name: requestPageMessages.switchAndApprove({ user: 'tom' }) }).click();
-    await workbench.fillInputBox(messagePattern(destroyRequestMessages.approveTitle), '105');
+    await workbench.confirmOnPage(messagePattern(destroyRequestMessages.approveTitle), 'old-wiki');
     assert.equal(await page.locator('.editor-group-container').count(), 1);
     await frame.getByRole('button', { name: messagePattern(destroyRequestMessages.command) }).click();
-    await workbench.fillInputBox(messagePattern(destroyRequestMessages.command), 'old-wiki');
+    await workbench.confirmOnPage(messagePattern(destroyRequestMessages.command), 'old-wiki');
     await frame.getByText(requestPageMessages.lostTitle(), { exact: true }).waitFor();
 
     await waitUntil(
@@ -129,7 +129,7 @@ describe('the demo in a workbench', function () {
       waitMs,
     );
     await workbench.runCommand('Proxbox: Apply Plan…');
-    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
+    await workbench.confirmPlan('lab');
     const title = `${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`;
     const running = await workbench.webviewFrame(title);
     await running

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { lossMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
@@ -23,6 +23,7 @@ import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import { driftMessages } from '../../src/ui/plans/driftMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { predictionPageMessages } from '../../src/ui/prediction/predictionPageMessages.ts';
+import { previewMessages } from '../../src/ui/preview/previewMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { inOrder } from '../support/expectedTexts.ts';
 import { vmOnCluster } from '../support/guestLabels.ts';
@@ -166,7 +167,7 @@ describe('changing guests with two-person approval', function () {
     // The button is also shown while the document is being planned again.
     await waitForText(await planFrame(), inOrder(planPageMessages.verdictReady()));
     await workbench.runCommand('Proxbox: Apply Plan…');
-    await workbench.fillInputBox(messagePattern(changeTextMessages.applyProtectedTitle), 'lab');
+    await workbench.confirmPlan('lab');
     const frame = await workbench.webviewFrame(destroyRequestMessages.title({ id: 2 }));
     await waitForText(frame, messagePattern(requestStateMessages.awaitingApproval));
     await approvals().waitForRow('old-wiki (VM 105)', ({ ariaLabel }) =>
@@ -187,7 +188,7 @@ describe('changing guests with two-person approval', function () {
     await notice(messagePattern(approvalCommandMessages.noneToApprove));
   });
 
-  it("lets a second person approve and execute by typing the guest's VMID and name", async () => {
+  it("lets a second person approve and execute by typing the guest's VMID or name", async () => {
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
     await approvals().waitForRow(approvalViewMessages.groupMine());
@@ -197,13 +198,16 @@ describe('changing guests with two-person approval', function () {
     await workbench.saveForReview('deletion-second-person');
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/old-wiki/);
-    await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '104');
-    await workbench.quickInput().getByText(approvalViewMessages.vmidMismatch()).waitFor();
-    await type(messagePattern(destroyRequestMessages.approveTitle, { guest: oldWiki }), '105');
+    const confirmation = await workbench.confirmOnPage(
+      messagePattern(destroyRequestMessages.approveTitle),
+      '104',
+    );
+    await confirmation.getByText(previewMessages.nameMismatch({ name: 'old-wiki' })).waitFor();
+    await workbench.confirmOnPage(messagePattern(destroyRequestMessages.approveTitle), '105');
     await approvals().waitForRow('old-wiki (VM 105)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/old-wiki/);
-    await type(messagePattern(destroyRequestMessages.command, { guest: oldWiki }), 'old-wiki');
+    await workbench.confirmOnPage(messagePattern(destroyRequestMessages.command), 'old-wiki');
     await notice(
       messagePattern(requestStateMessages.result, {
         guest: oldWiki,
@@ -238,7 +242,7 @@ describe('changing guests with two-person approval', function () {
       'the upgrade broke the search',
     );
     const frame = await workbench.webviewFrame(rollbackRequestMessages.title({ id: 3 }));
-    await waitForText(frame, messagePattern(approvedActionMessages.dataLost));
+    await waitForText(frame, messagePattern(lossMessages.sinceAge));
     await workbench.saveForReview('rollback-own');
     await workbench.runCommand('Proxbox: Switch Identity…');
     await choose(/tom/);
@@ -247,11 +251,11 @@ describe('changing guests with two-person approval', function () {
     );
     await workbench.runCommand('Proxbox: Approve Request…');
     await choose(/db-01/);
-    await type(messagePattern(rollbackRequestMessages.approveTitle, { guest: database }), '103');
+    await workbench.confirmOnPage(messagePattern(rollbackRequestMessages.approveTitle), 'db-01');
     await approvals().waitForRow('db-01 (VM 103)', ({ ariaLabel }) => ariaLabel.includes(approvedByTom));
     await workbench.runCommand('Proxbox: Execute Request…');
     await choose(/db-01/);
-    await type(messagePattern(rollbackRequestMessages.command, { guest: database }), 'db-01');
+    await workbench.confirmOnPage(messagePattern(rollbackRequestMessages.command), 'db-01');
     await notice(
       messagePattern(requestStateMessages.result, {
         guest: database,

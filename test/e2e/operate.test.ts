@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { effectMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
@@ -123,7 +124,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('shuts a guest down', async () => {
     await menu('netbox (CT 251)', 'Shut Down Guest…');
-    await answer(messagePattern(guestOperationMessages.shutdownWarning), operations.shutdown.title);
+    await answer(inOrder(effectMessages.shutsDown.finding().value), operations.shutdown.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.shutDown()}`));
     await expectState('netbox (CT 251)', guestStateMessages.stopped());
   });
@@ -136,7 +137,7 @@ describe('everyday jobs, started from a row of the tree', function () {
 
   it('restarts a guest', async () => {
     await menu('netbox (CT 251)', 'Reboot Guest…');
-    await answer(messagePattern(guestOperationMessages.rebootWarning), operations.reboot.title);
+    await answer(inOrder(effectMessages.reboots.finding().value), operations.reboot.title);
     await expectNotification(inOrder(`${netbox}: ${guestOperationMessages.rebooted()}`));
   });
 
@@ -164,7 +165,10 @@ describe('everyday jobs, started from a row of the tree', function () {
     await workbench.saveForReview('operate-migrate');
     steps += 1;
     await workbench.page.keyboard.press('Enter');
-    await answer(messagePattern(haImpactMessages.restartSingle), operations.migrate.title);
+    await answer(
+      inOrder(effectMessages.restartsElsewhere.finding({ target: 'pve' }).value),
+      operations.migrate.title,
+    );
     await expectNotification(
       inOrder(`${netbox}: `, messagePattern(guestOperationMessages.migrated, { target: /pve\d/ })),
     );

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { effectMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
@@ -56,8 +57,7 @@ describe('HA operations in a real extension host', () => {
     await eventually('the guest to be managed', () =>
       parts.services.model.guest('guest:ha.lab/150')?.haManaged === 'managed' ? true : undefined,
     );
-    const { title, warning: stops } = operations.remove_from_ha;
-    assert.ok(stops);
+    const { title } = operations.remove_from_ha;
     const removed = await run('proxbox.ha.remove', 'guest:ha.lab/150', [], title);
     assert.match(
       removed[0] ?? '',
@@ -65,7 +65,7 @@ describe('HA operations in a real extension host', () => {
         messagePattern(haImpactMessages.confirmQuestion, {
           action: haImpactMessages.removeFromHa({ subject: vmTitle(150, 'scratch') }),
         }),
-        stops,
+        effectMessages.leavesHa.finding().value,
       ),
     );
     assert.equal(removed[1], `${vmTitle(150, 'scratch')}: ${haStepMessages.removed()}\n`);

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import * as vscode from 'vscode';
 import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { effectMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
 import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
 import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
@@ -172,8 +173,8 @@ describe("an operator's day", function () {
       drained[0] ?? '',
       startsWith(
         `${operationCommandMessages.drainQuestion({ node: 'pve1' })}\n`,
-        messagePattern(nodeImpactMessages.willMigrate, { count: 2 }),
-        messagePattern(nodeImpactMessages.movedByHa, { count: 1 }),
+        effectMessages.restartsToMove.finding().value,
+        effectMessages.movedByHa.finding().value,
       ),
     );
     assert.match(

@@ -71,6 +71,17 @@ describe('the clients that confirm a guest', () => {
     assert.equal(await isConfirmed(), true);
   });
 
+  it('finish their own request on the command line with --self-approve', async () => {
+    await enableWrites(service);
+    await service.request('mira', 'PATCH', '/intent/settings', {
+      intent_apply_authorization_self_approve_allowed: true,
+    });
+    await cli(exitCodes.failed, `confirm-guest ${vmid} --self-approve 301`);
+    assert.equal(await isConfirmed(), false);
+    await cli(exitCodes.ok, `confirm-guest ${vmid} --self-approve ${vmid}`);
+    assert.equal(await isConfirmed(), true);
+  });
+
   it('confirm on a page without write access if all backups are protected', async () => {
     protect();
     flows.answers.push('confirm');

@@ -52,7 +52,7 @@ export function ordinaryRank(name: string): FindingRank {
 
 interface Body {
   readonly cluster?: string;
-  readonly steps?: readonly { readonly verb: string }[];
+  readonly steps?: readonly { readonly verb: string; readonly vmid?: number }[];
   readonly diffs?: readonly IntentDiff[];
   readonly action?: string;
 }
@@ -61,12 +61,14 @@ interface Body {
 export async function readPreviews(
   service: ServiceClient,
   { person, route, body }: ChangeRequest,
-): Promise<[name: string, findings: readonly Finding[]][]> {
+): Promise<[name: string, findings: readonly Finding[], vmid?: number | undefined][]> {
   const { cluster = 'lab', steps, diffs, action = 'destroy' }: Body = body;
   if (steps !== undefined) {
     const reply = await service.request(person, 'POST', operationRoutes.check.path, { cluster, steps });
     return parseResponse(operationRoutes.check.reply, reply.body).results.flatMap((result, index) =>
-      result.verdict === 'ready' ? [[steps[index]?.verb ?? '', result.ranked_findings ?? []]] : [],
+      result.verdict === 'ready'
+        ? [[steps[index]?.verb ?? '', result.ranked_findings ?? [], steps[index]?.vmid]]
+        : [],
     );
   }
   if (diffs !== undefined) {

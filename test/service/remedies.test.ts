@@ -227,7 +227,7 @@ describe('remedies', () => {
     const form = await flows.form().fill({ storage: 'nas', schedule: 'sometimes' });
     assert.notEqual(form.block?.submit.disabledReason, null);
     await form.fill({ schedule: '03:17' });
-    assert.equal(form.text.match(/\d 03:17/g)?.length, 3);
+    assert.equal(new Set(form.text.match(/\d 03:17/g)).size, 3);
     await form.submit({ job: 'nightly' });
     assert.deepEqual(
       world().backupJobs.map((job) => [job.id, job.vmids]),

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { lossMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
 import { guestDataMessages } from '../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
 import { operatorPrivileges } from '../../src/contract/config/accessLevels.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
-import { requestPageMessages } from '../../src/ui/approvals/requestPageMessages.ts';
+import { requestReviewMessages } from '../../src/ui/approvals/requestReviewMessages.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { requestStateMessages } from '../../src/ui/changes/requestStateMessages.ts';
+import { draftText } from '../../src/ui/drafts/draftDocument.ts';
 import { approvalCommandMessages } from '../../src/ui/flows/approvals/approvalCommandMessages.ts';
 import { intentCommandMessages } from '../../src/ui/flows/intent/intentCommandMessages.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
@@ -107,15 +109,31 @@ describe('the flows of a direct connection', () => {
 
     it('delete a guest after one typed confirmation that shows the losses, and journal its request', async () => {
       const [prompt] = await flows.run('guest.delete', guest(105), 'old-wiki');
-      for (const part of [
-        requestStateMessages.disksDeleted,
-        changeTextMessages.haConsequence,
-        requestPageMessages.noBackup,
-      ])
+      for (const part of [requestStateMessages.disksDeleted, changeTextMessages.haConsequence])
         assert.match(prompt?.text ?? '', messagePattern(part));
+      assert.equal(prompt?.review?.preview.facts[0]?.value, lossMessages.noWayBack.finding().value);
       assert.deepEqual([service.guest(105), await requests()], [undefined, ['destroy 105 succeeded']]);
       const actions = (await flows.server.intent.audit({ limit: 50 })).rows.map(({ action }) => action);
       for (const step of ['create', 'approve']) assert.ok(actions.includes(`deletion_request_${step}`), step);
+    });
+
+    it('apply a document and delete its guests after one confirmation, and only then', async () => {
+      const { key, session } = flows.context.plans.open(
+        { key: 'shop', fileName: 'shop' },
+        { language: 'yaml' },
+      );
+      session.setText(
+        draftText('lab', [
+          { op: 'update', kind: 'qemu', vmid: 150, cores: 3 },
+          { op: 'delete', kind: 'qemu', vmid: 105, reason: 'unused' },
+        ]),
+      );
+      await session.createPlan();
+      await flows.run('intent.apply', key, 'lab');
+      assert.deepEqual(await requests(), []);
+      const [prompt] = await flows.run('intent.apply', key, 'old-wiki');
+      assert.match(prompt?.review?.preview.headline?.text ?? '', /old-wiki/);
+      assert.deepEqual([service.guest(105), await requests()], [undefined, ['destroy 105 succeeded']]);
     });
 
     it('leave no request, tag or shutdown behind if the name is not typed', async () => {
@@ -129,7 +147,8 @@ describe('the flows of a direct connection', () => {
 
     it('shut running guests down first, also under HA, and confirm each one', async () => {
       const prompts = await flows.run('guest.delete', [guest(110), guest(201)], 'ci-runner-1', 'dns');
-      for (const { text } of prompts) assert.ok(text.includes(approvalCommandMessages.willShutDown()));
+      for (const { text } of prompts)
+        assert.ok(text.includes(requestReviewMessages.shutsDownFirst.finding().value));
       assert.deepEqual([service.guest(110), service.guest(201)], [undefined, undefined]);
     });
 

@@ -3,6 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
 import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
+import { groupBy } from '../../src/base/groupBy.ts';
 import { findingRanks } from '../../src/contract/finding.ts';
 import { allRequestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
@@ -14,6 +15,9 @@ import { templateCatalog } from '../../src/simulator/world/templateCatalog.ts';
 import type { ReceivedWrite } from '../../src/simulator/world/world.ts';
 import { configRules } from '../../src/simulator/writes/configRules.ts';
 import { writeRoutes } from '../../src/simulator/writes/writeRoutes.ts';
+import { countDialogLines, maxDialogLines, summaryLines } from '../../src/ui/preview/previewText.ts';
+import { toPreview } from '../../src/ui/preview/toPreview.ts';
+import { countWords } from '../support/countWords.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { patternFile, uploadTo } from '../support/uploads.ts';
 import { FakeCluster } from '../unit/aggregator/changes/fakeCluster.ts';
@@ -437,6 +441,27 @@ describe('the write calls that Proxmox receives', () => {
     assert.deepEqual(
       Object.fromEntries(names.map((name) => [name, mildestOf(name)])),
       Object.fromEntries(names.map((name) => [name, ordinaryRank(name)])),
+    );
+  });
+
+  it('follow a preview of at most 40 words that fits a dialog', () => {
+    const rows = [...groupBy(exerciser.previews, ([name]) => name)].map(([name, previews]) => {
+      const sizes = previews.map(([, findings, vmid]) => {
+        const review = {
+          title: name,
+          button: name,
+          preview: toPreview(findings, { nowMs: Date.now(), vmids: vmid ? [vmid] : undefined }),
+        };
+        const text = summaryLines(review.preview);
+        return { name, text, words: countWords(text), lines: countDialogLines(review) };
+      });
+      return sizes.reduce((longest, size) => (size.words > longest.words ? size : longest));
+    });
+    if (process.env.PROXBOX_PRINT_PREVIEWS)
+      for (const { name, words, text } of rows) console.log(`${words}\t${name}\t${text.join(' | ')}`);
+    assert.deepEqual(
+      rows.filter(({ words, lines }) => words === 0 || words > 40 || lines > maxDialogLines),
+      [],
     );
   });
 

@@ -62,6 +62,7 @@ describe('the page of a form', () => {
     shown.show(
       formContent(planner, {
         title: 'Create VM',
+        nowMs: 0,
         isSubmitting: false,
         isRestored: true,
         submitFailure: null,

@@ -10,13 +10,9 @@ import {
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { keyIssuerNotes } from '../../ui/approvals/keyIssuerNotes.ts';
-import {
-  approvalBlocker,
-  approveConfirmation,
-  executeConfirmation,
-  lossDetails,
-} from '../../ui/approvals/requestConfirmations.ts';
+import { approvalBlocker, lossDetails } from '../../ui/approvals/requestConfirmations.ts';
 import { isOpen } from '../../ui/approvals/requestContent.ts';
+import { approveReview, executeStoredReview, withComparison } from '../../ui/approvals/requestReview.ts';
 import { isUnchangedCopy } from '../../ui/approvals/requestVerdict.ts';
 import { volumeRows } from '../../ui/approvals/requestVolumes.ts';
 import { readOpenRequests, reviewCopies } from '../../ui/approvals/testCopyCleanup.ts';
@@ -29,7 +25,7 @@ import { approvalCommandMessages } from '../../ui/flows/approvals/approvalComman
 import { targetOf } from '../../ui/flows/approvals/requestExecution.ts';
 import { retentionRows } from '../../ui/text/retentionText.ts';
 import { CommandError, printNotes, UnknownAnswerError } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { trackChange } from './executeRun.ts';
@@ -236,10 +232,7 @@ async function review(server: ServerConnection, id: string) {
   const request = await server.approvalRequest(parseId(id));
   const comparison = await server.compareRequest(request.id);
   const nowMs = systemClock.now();
-  const losses = lossDetails(
-    { ...request, side_effects: comparison.sideEffects, last_backup: comparison.last_backup },
-    nowMs,
-  );
+  const losses = lossDetails(withComparison(request, comparison), nowMs);
   return {
     request,
     comparison,
@@ -261,15 +254,18 @@ async function confirmDecision(
   options: CommonOptions,
   firstStep = decision,
 ): Promise<ApprovalRequest> {
-  const { request, losses, details, blocker } = await review(server, id);
+  const { request, comparison, losses, details, blocker } = await review(server, id);
   const permission = permissionFor(request, firstStep);
   const refusal = (permission?.allowed === false ? permission.message : null) ?? blocker;
   if (refusal !== null) throw new CommandError(refusal);
-  // The prompt for executing already includes the warning.
-  printNotes(...volumeTable(request), ...(decision === 'approve' ? details : losses));
-  if (decision !== firstStep) printNotes(...keyIssuerNotes(request));
-  const confirmation = (decision === 'approve' ? approveConfirmation : executeConfirmation)(
+  if (!showsPreviews()) {
+    // The prompt for executing already includes the warning.
+    printNotes(...volumeTable(request), ...(decision === 'approve' ? details : losses));
+    if (decision !== firstStep) printNotes(...keyIssuerNotes(request));
+  }
+  const confirmation = (decision === 'approve' ? approveReview : executeStoredReview)(
     request,
+    comparison,
     systemClock.now(),
   );
   const names = options.selfApprove;

@@ -3,17 +3,18 @@ import { guestLabel } from '../../contract/guestName.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import { confirmGuestMessages as messages } from '../../domain/alarms/rules/confirmGuestMessages.ts';
 import { exitCodes } from '../exitCodes.ts';
-import { printRequest } from './approvalCommands.ts';
+import { finishRequest, printExecution, printRequest } from './approvalCommands.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
-import { defineCommand, withRunOptions } from './operatorCommand.ts';
+import { defineCommand, withRunOptions, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
+import { finishesAtOnce } from './selfApproval.ts';
 import { resolveGuest } from './targets.ts';
 
 /** Confirms that a guest is the same as before. If that needs a request, the exit code says that it is not done yet. */
 export const confirmGuestCommand = defineCommand<{ readonly reason?: string }>(
   (command) =>
-    withRunOptions(command)
+    withSelfApprove(withRunOptions(command))
       .argument('<GUEST>')
       .option('--reason <TEXT>', operatorMessages.requestReasonOption()),
   async (server, [name = ''], options) => {
@@ -27,10 +28,13 @@ export const confirmGuestCommand = defineCommand<{ readonly reason?: string }>(
       printResult(options, preview, () => lines);
       return exitCodes.ok;
     }
-    await confirmOnCluster(server, cluster, messages.title(), lines, options);
     const body = { cluster, vmid, fingerprint: preview.fingerprint, reason: options.reason };
+    const create = () => server.call(intentRoutes.createConfirmationRequest, { body, timeoutMs });
+    if (preview.needs_approval && (await finishesAtOnce(server, cluster, options)))
+      return printExecution(options, await finishRequest(server, await create(), options));
+    await confirmOnCluster(server, cluster, messages.title(), lines, options);
     if (preview.needs_approval) {
-      printRequest(options, await server.call(intentRoutes.createConfirmationRequest, { body, timeoutMs }));
+      printRequest(options, await create());
       return exitCodes.incomplete;
     }
     const result = await server.call(intentRoutes.confirmGuest, { body, timeoutMs });

@@ -1,3 +1,4 @@
+import { systemClock } from '../../base/clock.ts';
 import type { GuestState } from '../../contract/model/fleetQueries.ts';
 import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
 import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
@@ -9,14 +10,17 @@ import {
   impliedEffects,
   operationConfirmation,
 } from '../../ui/operations/operationConfirmation.ts';
+import { operationPreview, withOperationPreview } from '../../ui/operations/operationPreview.ts';
 import { findRequiredRequest } from '../../ui/operations/replicaRequest.ts';
 import { sortForRun } from '../../ui/operations/runOrder.ts';
-import { confirmsWithNotes, readStepNotes } from '../../ui/operations/stepNotes.ts';
+import { checkAllSteps, confirmsWithNotes, mayHaveWarnings } from '../../ui/operations/stepChecks.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, showsPreviews } from '../confirm.ts';
 import type { ServerConnection } from '../serverConnection.ts';
+import { printPreview } from '../terminalPreview.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { readStepNotes } from './releasedNotes.ts';
 import type { StepPlan } from './runSteps.ts';
 import { resolveGuest } from './targets.ts';
 
@@ -38,7 +42,7 @@ export function planGuestSteps(
     if (request !== null)
       return (await import('./approvalCommands.ts')).requestInstead(server, request, given);
     const preview = await fetchPreview(server, cluster, steps);
-    printNotes(...previewLines(preview, Number.POSITIVE_INFINITY));
+    if (!showsPreviews()) printNotes(...previewLines(preview, Number.POSITIVE_INFINITY));
     const notes =
       operation === 'add_to_ha' ? [messages.addToHaEffect()] : await readStepNotes(server, cluster, steps);
     const level = await readServerProtection(server, cluster);
@@ -48,7 +52,16 @@ export function planGuestSteps(
       // For the other commands, a warning adds no prompt, which would stop existing scripts.
       hasWarnings: notes !== null || (isHa && needsConfirmation(operation, preview)),
     });
-    if (confirmation !== null) await confirm(confirmation, given);
+    if (!showsPreviews()) {
+      if (confirmation !== null) await confirm(confirmation, given);
+      return null;
+    }
+    const needsChecks = confirmation !== null || steps.some(mayHaveWarnings);
+    const checks = needsChecks ? await checkAllSteps(server, cluster, steps).catch(() => null) : [];
+    const checked = { operation, guests: ordered, impact, checks, consequences: preview };
+    const nowMs = systemClock.now();
+    if (confirmation === null) printPreview(process.stderr, operationPreview(checked, nowMs));
+    else await confirm(withOperationPreview(confirmation, checked, { nowMs }), given);
     return null;
   }
   if (given.asRoot) {
@@ -61,7 +74,7 @@ export function planGuestSteps(
   }
   // Where no consequences are predicted, a dry run must not report that there are none.
   const hasReport = mayHaveConsequences({ operation }) || confirmsWithNotes(operation);
-  return { cluster, steps, confirm: confirmSteps, ...(!hasReport && { notes: [] }) };
+  return { cluster, steps, confirm: confirmSteps, hasPreview: true, ...(!hasReport && { notes: [] }) };
 }
 
 /** Resolves guests that must be in one cluster. */

@@ -2,10 +2,12 @@ import type { Command } from 'commander';
 import { drainPlanSchema } from '../../contract/operate/drain.ts';
 import { toWireStep } from '../../contract/operate/operationRoutes.ts';
 import { toWire } from '../../contract/wireNames.ts';
+import { withPreview } from '../../ui/changes/applyConfirmation.ts';
 import { operationCommandMessages } from '../../ui/flows/operations/operationCommandMessages.ts';
 import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
 import {
   drainLines,
+  drainPreview,
   drainSteps,
   drainSummary,
   maxConcurrentMigrations,
@@ -15,10 +17,11 @@ import {
 import { nodeConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { returnLines } from '../../ui/operations/returnText.ts';
 import { printNotes } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { allowedShutdowns } from '../rolling/rollingArguments.ts';
 import { rollingCliMessages } from '../rolling/rollingCliMessages.ts';
+import { printPreview } from '../terminalPreview.ts';
 import { executeRun } from './executeRun.ts';
 import { defineCommand, withCluster, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
@@ -44,17 +47,24 @@ export const drainCommand = defineCommand<{ readonly allowShutdown?: string; rea
       allowed,
       options.acceptRisks ? undecidedSteps(plan).map(({ vmid }) => vmid) : [],
     );
+    const preview = drainPreview(plan);
     if (options.dryRun || steps.length === 0) {
-      printResult(options, toWire(drainPlanSchema, plan), () => drainLines(plan));
+      if (preview !== null && process.stdout.isTTY && !options.json)
+        printPreview(process.stdout, preview, true);
+      else printResult(options, toWire(drainPlanSchema, plan), () => drainLines(plan));
       return steps.length === plan.steps.length ? exitCodes.ok : exitCodes.blocked;
     }
-    printNotes(...drainLines(plan));
+    const isPreviewed = preview !== null && showsPreviews();
+    if (!isPreviewed) printNotes(...drainLines(plan));
     const shutdowns = plan.steps.flatMap(({ action, vmid }) => (action === 'shutdown' ? vmid : []));
     if (shutdowns.some((vmid) => !allowed.includes(vmid))) {
+      if (isPreviewed) printPreview(process.stderr, preview, true);
       printNotes(rollingCliMessages.consentRequired({ count: shutdowns.length, vmids: shutdowns.join() }));
       return exitCodes.blocked;
     }
-    await confirm(nodeConfirmation(operationCommandMessages.drainTitle({ node }), node), options);
+    const question = nodeConfirmation(operationCommandMessages.drainTitle({ node }), node);
+    const button = operationCommandMessages.drainButton();
+    await confirm(isPreviewed ? withPreview(question, { preview, button }) : question, options);
     return executeRun(
       server,
       options,

@@ -5,7 +5,9 @@ import type { OptionValues } from '../../contract/operate/optionDeclarations.ts'
 import { routes } from '../../contract/routes.ts';
 import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
 import { groupOptions, groupToDraft, ruleOptions, ruleToDraft } from '../../ui/operations/haDrafts.ts';
+import { consequenceFindings } from '../../ui/preview/releasedFindings.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
+import { showsPreviews } from '../confirm.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
 import { requireValidOptions } from './operationFlags.ts';
@@ -38,8 +40,11 @@ export async function planHaStep(
     steps,
     notes: warning === undefined ? [] : [warning],
     async confirm() {
-      printNotes(...previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY));
-      if (!isImmediate) await confirmOnCluster(server, cluster, joinSentences(title, name), [], given);
+      const preview = await fetchPreview(server, cluster, steps);
+      const findings = isImmediate || !showsPreviews() ? undefined : consequenceFindings(preview);
+      if (findings === undefined) printNotes(...previewLines(preview, Number.POSITIVE_INFINITY));
+      if (!isImmediate)
+        await confirmOnCluster(server, cluster, joinSentences(title, name), [], given, findings);
       return null;
     },
   };

@@ -1,12 +1,14 @@
 import { type OperationName, operations } from '../../contract/operate/operations.ts';
 import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
+import { withPreview } from '../../ui/changes/applyConfirmation.ts';
 import { downloadLines } from '../../ui/flows/downloads/downloadLines.ts';
-import { nodeShutdownLines } from '../../ui/operations/nodeShutdownText.ts';
+import { nodeShutdownLines, powerOffPreview } from '../../ui/operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
+import { printPreview } from '../terminalPreview.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
@@ -32,13 +34,13 @@ export async function planNodeSteps(
     const confirmDownload = () => confirmOnCluster(server, cluster, title, [], given).then(() => null);
     return { cluster, steps, notes: downloadLines(node, options), confirm: confirmDownload };
   }
-  const confirmNode = () =>
-    confirm(nodeConfirmation(nodeAction(operation, node, options), node), given).then(() => null);
+  const question = nodeConfirmation(nodeAction(operation, node, options), node);
   const [check] = given.asRoot
     ? (await fetchRootCommand(server, cluster, steps)).results
     : await server.checkSteps(cluster, steps);
   const { notes = [], risks = [] } = check ?? {};
-  if (nodePower !== 'off') return { cluster, steps, notes, confirm: confirmNode };
+  if (nodePower !== 'off')
+    return { cluster, steps, notes, confirm: () => confirm(question, given).then(() => null) };
   const isRefused = check?.verdict === 'refused' && risks.length === 0;
   if (isRefused && !given.dryRun && !given.asRoot) throw new CommandError(check.message ?? '');
   const effects =
@@ -52,8 +54,14 @@ export async function planNodeSteps(
     cluster,
     steps: [{ operation, node, options: { accept_risks: accepted } }],
     notes: [...effects, ...notes, ...risks.map(({ text }) => text)],
+    hasPreview: true,
     async confirm() {
-      if (risks.length === 0 || given.acceptRisks) return confirmNode();
+      const preview = powerOffPreview(check, effects);
+      if (risks.length === 0 || given.acceptRisks) {
+        await confirm(withPreview(question, { preview, button: title }), given);
+        return null;
+      }
+      if (showsPreviews()) printPreview(process.stderr, preview, true);
       printNotes((operation === 'shut_down_node' ? messages.notShutDown : messages.notRebooted)({ node }));
       return exitCodes.blocked;
     },

@@ -145,7 +145,14 @@ export const recoverCommand = defineCommand<Options>(
     // `--yes` says nothing about the source.
     if (typed !== null)
       await confirm(typed, confirmOff === undefined ? {} : { confirm: confirmOff }, '--confirm-off');
-    await confirmOnCluster(server, plan.choices.target, runLabel(plan, drill), [], options);
+    await confirmOnCluster(
+      server,
+      plan.choices.target,
+      runLabel(plan, drill),
+      [],
+      options,
+      plan.ranked_findings,
+    );
     const body = {
       run_uuid: randomUUID(),
       choices: plan.choices,

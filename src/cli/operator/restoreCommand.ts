@@ -2,8 +2,10 @@ import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { ListedBackup } from '../../contract/operate/restore.ts';
 import { ownerVmidOf, withFormerBackups } from '../../contract/operate/restore.ts';
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
+import { addsToSummary } from '../../ui/preview/toPreview.ts';
 import { restoreViewMessages } from '../../ui/restore/restoreViewMessages.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
+import { showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
@@ -71,9 +73,17 @@ export const restoreCommand = defineCommand<Options>(
       printResult(options, { ...preview, backup }, () => lines);
       return isBlocked ? exitCodes.blocked : exitCodes.ok;
     }
-    printNotes(...lines);
+    const ranked = showsPreviews() ? preview.ranked_findings : undefined;
+    printNotes(...(ranked === undefined ? lines : lines.slice(0, lines.length - findings.length)));
     const effect = options.start ? restoreViewMessages.willStart() : restoreViewMessages.staysStopped();
-    await confirmOnCluster(server, cluster, restoreViewMessages.restoreAs({ guest }), [effect], options);
+    await confirmOnCluster(
+      server,
+      cluster,
+      restoreViewMessages.restoreAs({ guest }),
+      [effect],
+      options,
+      ranked?.filter(addsToSummary),
+    );
     const steps: OperationStep[] = [
       { operation: 'restore', vmid, node, options: { ...settings, storage: storage ?? undefined } },
       ...(options.start ? [{ operation: 'start', guest_from: 0, name: preview.name } as const] : []),

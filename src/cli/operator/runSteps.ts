@@ -1,3 +1,4 @@
+import { systemClock } from '../../base/clock.ts';
 import { isUnsupportedRoute, longTimeoutMs } from '../../client/apiCaller.ts';
 import { mayHaveConsequences } from '../../contract/operate/consequences.ts';
 import { isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
@@ -9,20 +10,19 @@ import {
 } from '../../contract/operate/operationRoutes.ts';
 import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
 import { rootCommandLines } from '../../ui/operations/rootCommandText.ts';
-import {
-  checkAllSteps,
-  checkForWarnings,
-  isUnsafeStop,
-  readStepNotes,
-  warningsOf,
-} from '../../ui/operations/stepNotes.ts';
+import { areRanked, checkAllSteps, stepFindings } from '../../ui/operations/stepChecks.ts';
+import { consequenceFindings } from '../../ui/preview/releasedFindings.ts';
+import { toPreview } from '../../ui/preview/toPreview.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
+import { showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
+import { printPreview } from '../terminalPreview.ts';
 import { executeRun } from './executeRun.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
+import { checkForWarnings, isUnsafeStop, readStepNotes, warningsOf } from './releasedNotes.ts';
 
 /** The steps that the command of an operation would run. */
 export interface StepPlan {
@@ -33,6 +33,8 @@ export interface StepPlan {
   readonly notes?: readonly string[];
   /** The space that the steps will need. Unlike `notes`, it does not replace the server's notes in a dry run. */
   readonly estimate?: readonly string[];
+  /** Whether `confirm` shows a preview on a terminal, which replaces the warnings and `notes`. */
+  readonly hasPreview?: boolean;
   /** Resolves to an exit code if the command ends without a run. @throws CommandError */
   confirm(): Promise<number | null>;
 }
@@ -46,7 +48,9 @@ export async function runSteps(
   const { cluster, steps, concurrency, notes = [], estimate = [] } = plan;
   if (given.asRoot) return printRootCommand(server, plan, given);
   if (given.dryRun) return dryRun(server, plan, given);
-  printNotes(...warningsOf(steps, await checkForWarnings(server, cluster, steps)), ...notes, ...estimate);
+  if (plan.hasPreview !== true || !showsPreviews())
+    printNotes(...warningsOf(steps, await checkForWarnings(server, cluster, steps)), ...notes);
+  printNotes(...estimate);
   return (
     (await plan.confirm()) ??
     executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps, concurrency }))
@@ -99,7 +103,8 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
   const warnings = warningsOf(steps, checks);
   // A backup's warnings go to standard error, and leave the exit code alone.
   const isBackup = steps.every(({ operation }) => operation === 'backup');
-  if (isBackup) printNotes(...warnings);
+  const isPreviewed = process.stdout.isTTY && !given.json && refusals.length === 0 && areRanked(checks);
+  if (isBackup && !isPreviewed) printNotes(...warnings);
   const risks = isBackup ? [] : warnings;
   const lines = [
     ...risks,
@@ -114,9 +119,19 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
     ...(warnings.length > 0 && { warnings }),
     ...(estimate && { estimate }),
   };
-  printResult(given, result, () =>
-    lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
-  );
+  if (isPreviewed) {
+    const findings = [...stepFindings(checks), ...consequenceFindings(preview)];
+    const vmids = steps.flatMap(({ vmid }) => vmid ?? []);
+    const details = [...(plan.notes ?? []), ...(estimate ?? [])];
+    printPreview(
+      process.stdout,
+      toPreview(findings, { vmids, notes: details, nowMs: systemClock.now() }),
+      true,
+    );
+  } else
+    printResult(given, result, () =>
+      lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
+    );
   const isBlocked =
     isUnsafeStop(steps, checks) || refusals.length > 0 || preview.consequences.some(isWarning);
   return isBlocked ? exitCodes.blocked : exitCodes.ok;

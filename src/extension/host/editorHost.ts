@@ -4,6 +4,7 @@ import { systemClock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import { virtualDocumentMessages } from '../../ui/flows/commandMessages.ts';
+import { ConfirmationPages, isConfirmationKey } from '../../ui/flows/confirmationPages.ts';
 import type { FlowContext } from '../../ui/flows/flowContext.ts';
 import { createFlowContext } from '../../ui/flows/flowContext.ts';
 import { createPage } from '../../ui/flows/pageKinds.ts';
@@ -31,6 +32,7 @@ import { showNewTerminal } from '../showNewTerminal.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
 import type { PageLoader, PageManager } from '../webviews/pageManager.ts';
 import { PagePanel, restoredLocation } from '../webviews/pagePanel.ts';
+import { confirmInEditor } from './confirmInEditor.ts';
 import { editorPrompts } from './editorPrompts.ts';
 import { createEditorSsh } from './editorSsh.ts';
 import { NotesEditor } from './notesEditor.ts';
@@ -68,9 +70,16 @@ export async function createEditorHost(
   const disposables = new DisposableStore();
   const notes = disposables.add(new NotesEditor());
   const texts = new TextDocuments(reloadText);
+  const confirmations = new ConfirmationPages(
+    {
+      open: (pageKey) => parts.pages.open('proxbox.plan', pageKey),
+      close: (pageKey) => parts.pages.close('proxbox.plan', pageKey),
+    },
+    randomUUID,
+  );
   const context = disposables.add(
     createFlowContext({
-      host: createHost(services, parts, texts, notes),
+      host: createHost(services, parts, texts, notes, confirmations),
       model,
       logger,
       poller: changes.poller,
@@ -89,10 +98,11 @@ export async function createEditorHost(
     commands: editorCommands(services, context, parts.treeView, notes),
     restoredLocation,
     async preparePage(type, pageKey) {
-      if (type === 'proxbox.plan' && !isDraftKey(pageKey) && !/^(?:run|form):/.test(pageKey))
+      if (type === 'proxbox.plan' && !isDraftKey(pageKey) && !/^(?:run|form|confirm):/.test(pageKey))
         await (await parts.intent.load()).documents.load(pageKey);
     },
-    createPage: (type, pageKey) => createPage(context, type, pageKey),
+    createPage: (type, pageKey) =>
+      isConfirmationKey(pageKey) ? confirmations.pageOf(pageKey) : createPage(context, type, pageKey),
     createPanel: (panel, page, goBack) => new PagePanel(context, extensionUri, panel, page, goBack),
     async readDocument(uri) {
       const source = texts.sourceOf(uri);
@@ -108,9 +118,11 @@ function createHost(
   { pages, intent, treeView }: HostParts,
   texts: TextDocuments,
   notes: NotesEditor,
+  confirmations: ConfirmationPages,
 ): Host {
   const host: Host = {
     ...editorPrompts,
+    confirm: (confirmation) => confirmInEditor(confirmations, confirmation),
     search: (options) => showSearchPick(services.model, options),
     async openPage(type, pageKey, options) {
       const page = await pages.open(type, pageKey, options);

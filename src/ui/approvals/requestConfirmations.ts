@@ -108,6 +108,18 @@ function challengeOf({ action, vmid, name, volumes }: RequestSubject, step: 'app
   };
 }
 
+/** Returns what an approver must know besides the effects: who asks, why, and that approving executes nothing. */
+export function approvalRemarks(request: ApprovalRequest, serverNowMs: number): string[] {
+  return [
+    requestedByText(request, serverNowMs),
+    ...keyIssuerNotes(request),
+    ...(request.reason === null
+      ? []
+      : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
+    actionMessagesOf(request).pendingExecution(),
+  ];
+}
+
 /**
  * Returns the confirmation for approving a request. The user must type the VMID at every protection level.
  *
@@ -119,34 +131,18 @@ export function approveConfirmation(request: ApprovalRequest, serverNowMs: numbe
   return {
     kind: 'typed',
     title: withSnapshot(messages.approveTitle({ guest: requestGuestLabel(request) }), request),
-    prompt: [
-      requestedByText(request, serverNowMs),
-      ...keyIssuerNotes(request),
-      ...(request.reason === null
-        ? []
-        : [approvalViewMessages.quotedReason({ reason: plainText(request.reason, 120) })]),
-      messages.pendingExecution(),
-      instruction,
-    ].join(' '),
+    prompt: [...approvalRemarks(request, serverNowMs), instruction].join(' '),
     ...challenge,
   };
 }
 
 /** Returns the confirmation for executing a request. The user must type the guest's name, or its VMID if it has no name. */
-export function executeConfirmation(
-  request: RequestSubject,
-  serverNowMs: number,
-  details: readonly string[] = [],
-): Confirmation {
+export function executeConfirmation(request: RequestSubject, serverNowMs: number): Confirmation {
   const { instruction, ...challenge } = challengeOf(request, 'execute');
   return {
     kind: 'typed',
     title: withSnapshot(actionMessagesOf(request).command({ guest: requestGuestLabel(request) }), request),
-    prompt: joinSentences(
-      dataLossWarning(request, serverNowMs, { mentionsStop: details.length === 0 }),
-      ...details,
-      instruction,
-    ),
+    prompt: joinSentences(dataLossWarning(request, serverNowMs), instruction),
     ...challenge,
   };
 }

@@ -3,7 +3,7 @@ import { hasPermission } from '../../contract/access/grants.ts';
 import type { ActionPermission, ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
-import type { Line, PageHead } from '../../contract/page.ts';
+import type { Line, PageBlock, PageHead } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
@@ -41,6 +41,7 @@ import { type ComparisonResult, comparisonSection } from './requestComparison.ts
 import { requestedByText } from './requestConfirmations.ts';
 import { impactLines, sideEffectLines } from './requestImpact.ts';
 import { requestPageMessages } from './requestPageMessages.ts';
+import { requestPreview, withComparison } from './requestReview.ts';
 import { verdictBanners } from './requestVerdict.ts';
 import { confirmationSection, retentionSection, volumeBlocker, volumeSection } from './requestVolumes.ts';
 
@@ -75,6 +76,9 @@ export interface RequestPageInput {
   readonly breadcrumb?: PageHead['breadcrumb'];
 }
 
+/** The banners whose content a preview has. */
+const previewedBanners = ['backup', 'excludedDisks'];
+
 /** Builds the content of a request's page. */
 export function requestContent(input: RequestPageInput): PageContent {
   const { requestId, request, comparison, failure } = input;
@@ -104,7 +108,12 @@ export function requestContent(input: RequestPageInput): PageContent {
   const serverNowMs = input.nowMs - input.clockOffsetMs;
   const decision = decisionOf(request, input);
   const isForGuest = !hasNamedSubject(request.action);
-  const impact = !isForGuest ? [] : [...impactLines(request, serverNowMs), ...sideEffectLines(comparison)];
+  const preview =
+    isOpen(request) && comparison.kind === 'read' && comparison.comparison.ranked_findings !== undefined
+      ? requestPreview(withComparison(request, comparison.comparison), serverNowMs)
+      : null;
+  const effects = preview === null ? sideEffectLines(comparison) : [];
+  const impact = !isForGuest ? [] : [...impactLines(request, serverNowMs), ...effects];
   const remedies: Readonly<Record<string, ActionButton | null>> = {
     verdict: shutDownButton(input),
     backup: backUpButton(input),
@@ -120,15 +129,23 @@ export function requestContent(input: RequestPageInput): PageContent {
     banners: requestBanners(request, comparison, failure, isOpen(request) ? input.offlineNode : null),
     summary: state.label,
     blocks: [
-      ...verdictBanners(
-        request,
-        comparison,
-        serverNowMs,
-        input.guest?.haComment ?? null,
-        decision.nextStep,
-      ).map((banner) => bannerBlock({ ...banner, buttons: [remedies[banner.id] ?? []].flat() })),
+      ...verdictBanners(request, comparison, serverNowMs, input.guest?.haComment ?? null, decision.nextStep)
+        .filter(({ id }) => preview === null || !previewedBanners.includes(id))
+        .flatMap((banner): PageBlock[] => {
+          const shown = { ...banner, buttons: [remedies[banner.id] ?? []].flat() };
+          return preview === null || banner.id !== 'verdict'
+            ? [bannerBlock(shown)]
+            : [bannerBlock({ ...shown, reason: null }), { id: 'preview', kind: 'preview', ...preview }];
+        }),
       { id: 'requested', ...text(requestLine(request, serverNowMs, input.clockOffsetMs)) },
-      ...(isOpen(request) ? [{ id: 'buttons', ...buttons(decision.button, rejectButton(request)) }] : []),
+      ...(isOpen(request)
+        ? [
+            {
+              id: 'buttons',
+              ...buttons(decision.button, rejectButton(request), preview && backUpButton(input)),
+            },
+          ]
+        : []),
       ...(request.retention
         ? [retentionSection(request.retention, isOpen(request) ? comparison : null)]
         : []),

@@ -1,5 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
+import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
+import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import {
   type ApprovalRequest,
   type RequestComparison,
@@ -10,8 +12,11 @@ import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { permissionFor } from '../changes/approvalRequestStates.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
+import { previewMessages } from '../preview/previewMessages.ts';
+import { toPreview } from '../preview/toPreview.ts';
 import { keyIssuerNotes } from './keyIssuerNotes.ts';
 import { approvalBlocker } from './requestConfirmations.ts';
+import { requestReviewMessages } from './requestReviewMessages.ts';
 import { isUnchangedCopy } from './requestVerdict.ts';
 import { testCopyMessages as messages } from './testCopyMessages.ts';
 
@@ -73,6 +78,20 @@ export async function reviewCopies(client: IntentClient, member: ApprovalRequest
     prompt: [...warnings, messages.prompt({ guests, user: actorName(member.requested_by) })].join(' '),
     expected: String(requests.length),
     mismatchMessage: messages.mismatch(),
+    review: {
+      title: previewMessages.question({ action: messages.title({ count: requests.length }) }),
+      preview: toPreview(
+        requests.flatMap((copy) => about(toGuestSubject(copy), [requestReviewMessages.testCopy.finding()])),
+        { vmids: [], notes: [messages.bannerExplanation(), ...skipped] },
+      ),
+      remarks: [...warnings],
+      button: requestReviewMessages.delete_copies(),
+      name: plainText(
+        (requests.length === 1 ? requests[0]?.name : null) ?? member.cluster ?? String(requests.length),
+        80,
+      ),
+      isOnPage: true,
+    },
   };
   return { requests, skipped, confirmation };
 }

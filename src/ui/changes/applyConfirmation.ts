@@ -1,8 +1,13 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import type { Finding } from '../../contract/finding.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import { enableWritesPhrase } from '../../contract/intent/settings.ts';
+import { previewMessages } from '../preview/previewMessages.ts';
+import { sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';
+import type { Review } from '../preview/review.ts';
+import { toPreview } from '../preview/toPreview.ts';
 import { changeTextMessages } from './changeTextMessages.ts';
 import {
   countChanges,
@@ -17,8 +22,11 @@ import {
 
 /** Confirmation prompts for applying a plan and for enabling writes. */
 
-/** A confirmation prompt: a modal dialog, or an input box in which the user must type a given text. */
-export type Confirmation =
+/**
+ * A confirmation prompt: a modal dialog, or one in which the user must type a given text. A host shows its `review` if
+ * it has one. The other texts are then only for a command's piped output.
+ */
+export type Confirmation = { readonly review?: Review } & (
   | { readonly kind: 'modal'; readonly title: string; readonly detail: string; readonly button: string }
   | {
       readonly kind: 'typed';
@@ -29,9 +37,42 @@ export type Confirmation =
       /** A second text that is accepted, although the prompt does not mention it. */
       readonly alternative?: string;
       readonly mismatchMessage: string;
-    };
+    }
+);
 
-const maxListedChanges = 12;
+/** Adds the preview of its change to a confirmation. The question, and the text to type, stay the same. */
+export function withPreview(
+  confirmation: Confirmation,
+  review: Omit<Review, 'title' | 'name'> & Partial<Pick<Review, 'title'>>,
+): Confirmation {
+  const { title } = confirmation;
+  const asked =
+    confirmation.kind === 'typed'
+      ? { title: previewMessages.question({ action: title }), name: confirmation.expected }
+      : { title };
+  return { ...confirmation, review: { ...asked, ...review } };
+}
+
+/** Returns what the changes of a plan will do, from a server of any version. Their fields are listed separately. */
+export function planFindings(verdicts: readonly PlanVerdict[]): Finding[] {
+  return verdicts
+    .filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change)
+    .flatMap(
+      (verdict) =>
+        verdict.ranked_findings?.filter((finding) => !isSettingFinding(finding)) ?? [
+          ...sentenceFindings(verdict.op === 'delete' ? 'loses_data' : 'information', [changeLine(verdict)]),
+          ...sentenceFindings(unrankedWarning, [
+            ...warningsOf(verdict),
+            ...haChanges(verdict).map(haConsequenceText),
+          ]),
+        ],
+    );
+}
+
+/** Returns whether a finding only states the new value of a setting. */
+export function isSettingFinding({ code }: Finding): boolean {
+  return code.startsWith('setting.');
+}
 
 /**
  * Returns the confirmation for applying a plan, according to the cluster's protection level.
@@ -45,6 +86,28 @@ export function applyConfirmation(
   level: ProtectionLevel | null,
   expiresInMs: number | null,
   displayName = cluster,
+): Confirmation {
+  const counts = countVerdicts(plan.verdicts);
+  const count = countChanges(counts);
+  return withPreview(applyPrompt(plan, cluster, level, expiresInMs, displayName), {
+    title: changeTextMessages.applyQuestion({ count, cluster: plainText(displayName, 60) }),
+    subtitle: countsSummary({ ...counts, warnings: 0 }),
+    preview: toPreview(planFindings(plan.verdicts), { vmids: [] }),
+    // A newer server has a finding for that.
+    remarks: plan.verdicts.some(({ op, ranked_findings }) => op === 'delete' && !ranked_findings)
+      ? [changeTextMessages.deletionsNeedApproval()]
+      : [],
+    button: changeTextMessages.applyButton({ count }),
+    isPreliminary: counts.delete > 0,
+  });
+}
+
+function applyPrompt(
+  plan: PlanReply,
+  cluster: string,
+  level: ProtectionLevel | null,
+  expiresInMs: number | null,
+  displayName: string,
 ): Confirmation {
   const verdictCounts = countVerdicts(plan.verdicts);
   const count = countChanges(verdictCounts);
@@ -68,7 +131,7 @@ export function applyConfirmation(
   return {
     kind: 'modal',
     title: changeTextMessages.applyQuestion({ count, cluster: name }),
-    detail: level === 'open' ? summary : [summary, '', ...changeLines(plan)].join('\n'),
+    detail: summary,
     button: changeTextMessages.applyButton({ count }),
   };
 }
@@ -123,25 +186,6 @@ function planSummary(plan: PlanReply): string {
   return planId === null
     ? changeTextMessages.planSummaryWithoutId({ counts })
     : changeTextMessages.planSummary({ plan: planId, counts });
-}
-
-function changeLines(plan: PlanReply): string[] {
-  const verdicts = plan.verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
-  const lines = verdicts
-    .slice(0, maxListedChanges)
-    .flatMap((verdict) => [
-      changeLine(verdict),
-      ...warningsOf(verdict).map((warning) => `    ${plainText(warning, 200)}`),
-      ...haChanges(verdict).map(
-        (consequence) =>
-          `    ${changeTextMessages.haConsequence({ consequence: haConsequenceText(consequence) })}`,
-      ),
-    ]);
-  if (verdicts.length > maxListedChanges)
-    lines.push(changeTextMessages.andMore({ count: verdicts.length - maxListedChanges }));
-  lines.push('', changeTextMessages.guestsKeepRunning());
-  if (verdicts.some(({ op }) => op === 'delete')) lines.push(changeTextMessages.deletionsNeedApproval());
-  return lines;
 }
 
 const changeFormats = {

@@ -50,7 +50,6 @@ export const changeTextMessages = defineMessages('changeText', {
   deleteGuest: 'Request deletion of {guest}',
   unknownGuestChange: 'Unknown operation on {guest}',
   changeOnNode: '{change} on {node}',
-  guestsKeepRunning: 'Running guests will not be stopped.',
   deletionsNeedApproval: 'No guest will be deleted yet. Each deletion must be approved first.',
 
   enableWritesTitle: 'Enable Write Access for {cluster}',

@@ -7,8 +7,6 @@ export const draftMessages = defineMessages('draft', {
   applyQuestionForClusters: 'Apply {count} {count:change|changes} to {clusters} clusters?',
   guestOnCluster: '{guest} on {cluster}',
   settingChange: '{label}: {before} → {after}',
-  warning: 'Warning: {message}',
-  guestWarning: 'Warning for {guest}: {message}',
   skippedHeading: 'The following will be skipped:',
   skipped: '{subject}: {reason}',
   notPossible: '"{title}" cannot be completed. {reason}',

@@ -1,8 +1,12 @@
+import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { planFindings } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import type { IntentSession } from '../plans/intentSession.ts';
+import { summaryLines } from '../preview/previewText.ts';
+import { addsToSummary, toPreview } from '../preview/toPreview.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 
 /** Builds the confirmation text for drafts, the intent documents that the create and edit commands generate. */
@@ -14,7 +18,8 @@ export interface ReviewedPlan {
   readonly plan: PlanReply;
 }
 
-const maxListedLines = 8;
+const maxListedLines = 3;
+const maxNamedGuests = 8;
 
 /** Returns the changes of a plan that are neither blocked nor no-ops. */
 export function effectiveChanges({ verdicts }: PlanReply): PlanVerdict[] {
@@ -44,7 +49,7 @@ export function reviewQuestion(plans: readonly ReviewedPlan[]): string {
 }
 
 /**
- * Returns the text below the question: the existing guests that change, what changes, every warning, and what is skipped.
+ * Returns the text below the question: the worst consequences, the existing guests, what changes, and what is skipped.
  *
  * @param summary what the user asked for, one line each
  * @param skipped the guests and clusters that are left out, with their reasons
@@ -64,17 +69,12 @@ export function reviewDetail(
       };
     }),
   );
-  const findings = changes.flatMap(({ verdict, guest }) =>
-    verdict.findings.map((finding) => {
-      const message = plainText(finding.message, 400);
-      if (finding.verdict === 'permitted') return message;
-      return changes.length === 1 ? messages.warning({ message }) : messages.guestWarning({ guest, message });
-    }),
-  );
+  const guests = changes.filter(({ verdict }) => verdict.op !== 'create').map(({ guest }) => guest);
+  const found = planFindings(changes.map(({ verdict }) => verdict)).filter(addsToSummary);
+  const findings = summaryLines(toPreview(found));
   return [
-    shorten(changes.filter(({ verdict }) => verdict.op !== 'create').map(({ guest }) => guest)),
-    summary,
-    shorten(findings),
+    findings,
+    guests.length === 0 ? summary : [formatNameList(guests, maxNamedGuests), ...summary],
     skipped.length === 0 ? [] : [messages.skippedHeading(), ...shorten(skipped)],
   ]
     .filter((paragraph) => paragraph.length > 0)

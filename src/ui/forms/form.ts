@@ -1,4 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { Finding } from '../../contract/finding.ts';
 import type { FormNotice } from '../../contract/form.ts';
 import type { Block } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
@@ -70,6 +71,8 @@ export interface FormPlanView {
 export interface PlanNotice extends FormNotice {
   /** What follows the text in the plan, such as commands to copy. */
   readonly blocks?: readonly Block[];
+  /** Set if the plan shows the notice as part of its preview. */
+  readonly finding?: Finding;
   /** The name of the field that also shows the notice. */
   readonly field?: string | undefined;
 }

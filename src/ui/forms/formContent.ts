@@ -1,3 +1,4 @@
+import { findingKey } from '../../contract/finding.ts';
 import { type FormField, noticeIcons } from '../../contract/form.ts';
 import type { Block, FormBlock, Span } from '../../contract/page.ts';
 import type { ActionButton, Banner } from '../../contract/pageElements.ts';
@@ -5,6 +6,7 @@ import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { lines, pageButton, text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
+import { toPreview } from '../preview/toPreview.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { FormPlanView, PlanNotice } from './form.ts';
 import type { FormFields } from './formFields.ts';
@@ -14,6 +16,7 @@ import type { FormPlanner } from './formPlanner.ts';
 /** What a form's page shows in addition to the planner's state. */
 export interface FormPageState {
   readonly title: string;
+  readonly nowMs: number;
   readonly isSubmitting: boolean;
   readonly isRestored: boolean;
   readonly submitFailure: string | null;
@@ -127,8 +130,12 @@ function formBlock(planner: FormPlanner, page: FormPageState, submitLabel: strin
     planState,
     isPlanStale: current === null && view !== null,
     plan: [
-      ...(needsInput ? missingFields(fields) : planBlocks(view)),
-      ...notices.flatMap(noticeBlocks),
+      ...(needsInput ? missingFields(fields) : planBlocks(view)).toSpliced(
+        1,
+        0,
+        ...previewBlocks(notices, page.nowMs),
+      ),
+      ...notices.filter(({ finding }) => finding === undefined).flatMap(noticeBlocks),
       ...(view?.details ?? []),
     ],
     submit: {
@@ -145,6 +152,12 @@ function planBlocks(view: FormPlanView | null): readonly Block[] {
   return view?.hasNoChanges === true && view.blocks.length === 0
     ? [text([{ muted: messages.changeAValue() }])]
     : (view?.blocks ?? []);
+}
+
+/** The preview follows the plan's heading, so that the worst consequence needs no scrolling. */
+function previewBlocks(notices: readonly PlanNotice[], nowMs: number): Block[] {
+  const findings = notices.flatMap(({ finding }) => finding ?? []);
+  return findings.length === 0 ? [] : [{ kind: 'preview', ...toPreview(findings, { nowMs }) }];
 }
 
 function missingFields({ invalid }: FormFields): Block[] {
@@ -178,7 +191,9 @@ function stateOf(
   if (view === null) return state(messages.notChecked(), 'unknown', 'question');
   if (view.notices.some(({ tone }) => tone === 'fail')) return state(messages.blocked(), 'fail', 'error');
   if (view.hasNoChanges === true) return state(view.idleLabel ?? messages.noChanges(), 'off', 'dash');
-  const count = view.notices.filter(({ tone }) => tone === 'warn').length;
+  const warnings = view.notices.filter(({ tone }) => tone === 'warn');
+  const count = new Set(warnings.map((notice) => (notice.finding ? findingKey(notice.finding) : notice)))
+    .size;
   return count === 0
     ? state(messages.ready(), 'ok', 'pass')
     : state(messages.warnings({ count }), 'warn', 'warning');

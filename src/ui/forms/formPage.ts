@@ -65,6 +65,7 @@ export class FormPage extends BasePage implements PageController {
     if (this.#run !== null) return this.#run.build(nowMs);
     const content = formContent(this.#planner, {
       title: this.#options.title,
+      nowMs,
       isSubmitting: this.#phase === 'submitting',
       isRestored: this.#isRestored,
       submitFailure: this.#submitFailure,

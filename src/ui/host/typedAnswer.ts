@@ -10,3 +10,10 @@ export function checkTypedAnswer(
     ? null
     : hostMessages.typedConfirmationMismatch({ mismatchMessage, expected });
 }
+
+/** Returns the texts that earlier releases asked for, which a review accepts besides its own name. */
+export function releasedAnswers(confirmation: Confirmation): string[] {
+  if (confirmation.kind === 'modal') return [];
+  const { expected, alternative } = confirmation;
+  return alternative === undefined ? [expected] : [expected, alternative];
+}

@@ -1,10 +1,12 @@
 import { plainText } from '../../base/text.ts';
+import type { ChangePreview } from '../../contract/changePreview.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';
+import { toPreview } from '../preview/toPreview.ts';
 import { previewLines } from './consequenceText.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
 
@@ -48,6 +50,19 @@ export function drainLines({
       : [nodeImpactMessages.noSafeTarget({ count: undecided.length }), ...withReasons(undecided)]),
     ...(stopped === null || stopped === 0 ? [] : [nodeImpactMessages.stoppedRemain({ count: stopped })]),
   ];
+}
+
+/** Returns the preview of a drain, whose details are its plan; `null` for a server without findings. */
+export function drainPreview(plan: DrainPlan): ChangePreview | null {
+  const { ranked_findings: findings, steps } = plan;
+  if (findings === undefined) return null;
+  const moves = steps.flatMap((step) =>
+    step.action === 'migrate'
+      ? nodeImpactMessages.guestToNode({ guest: formatGuestLabel(step), node: step.target ?? '' })
+      : [],
+  );
+  const stopped = plan.stopped ? [nodeImpactMessages.stoppedRemain({ count: plan.stopped })] : [];
+  return toPreview(findings, { vmids: [], notes: [...moves, ...stopped] });
 }
 
 function withReasons(steps: readonly DrainStep[]): string[] {

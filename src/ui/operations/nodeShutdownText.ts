@@ -1,4 +1,6 @@
+import type { ChangePreview } from '../../contract/changePreview.ts';
 import type { OutageRisk } from '../../contract/model/nodeOutage.ts';
+import type { StepCheck } from '../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../contract/operate/operations.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
@@ -8,7 +10,10 @@ import { checkOutage, toOutageInputs } from '../../ha/prediction/checkOutage.ts'
 import { quorumAfter } from '../../ha/prediction/quorumAfter.ts';
 import { createOutagePredictor, powerOffWarnings } from '../../ha/prediction/storageOutage.ts';
 import { quorumLoss } from '../../ha/prediction/withoutQuorum.ts';
+import { sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';
+import { toPreview } from '../preview/toPreview.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
+import { stepFindings } from './stepChecks.ts';
 
 /** Describes the impact of rebooting or shutting down a node for the confirmation prompt. */
 
@@ -74,6 +79,14 @@ export function nodeShutdownLines(
       ? [nodeImpactMessages.cephContinues()]
       : []),
   ];
+}
+
+/** Returns the preview of powering off a node. `effects` are its details, unless the server has no findings. */
+export function powerOffPreview(check: StepCheck | undefined, effects: readonly string[]): ChangePreview {
+  const found = stepFindings(check === undefined ? [] : [check]);
+  return check?.ranked_findings === undefined
+    ? toPreview([...sentenceFindings(unrankedWarning, effects), ...found], { vmids: [] })
+    : toPreview(found, { vmids: [], notes: effects });
 }
 
 /** The extension does not know the datacenter's shutdown policy, so this describes the default, `conditional`. */

@@ -12,7 +12,15 @@ import { haImpact, migrationDowntime } from './haImpact.ts';
 import { haImpactMessages } from './haImpactMessages.ts';
 import { type GuestRowOperation, isHaOperation } from './operationChecks.ts';
 
-type ConfirmedGuest = Pick<Guest, 'kind' | 'vmid' | 'name' | 'haManaged'>;
+/** What a confirmation says about a guest. */
+export type ConfirmedGuest = Pick<Guest, 'kind' | 'vmid' | 'name' | 'haManaged'>;
+
+/** The effects of an operation that depend on its options or its guests. */
+export interface OperationImpact {
+  /** Replaces the operation's own warning. */
+  readonly downtime?: string | null;
+  readonly sideEffects?: readonly string[];
+}
 
 /** The operations whose title cannot be followed by the guest, as "Shut Down" can. */
 const actionTexts: Partial<Record<GuestRowOperation, (params: { subject: string }) => string>> = {
@@ -139,7 +147,7 @@ export function guestOperationImpact(
   guests: readonly Pick<Guest, 'kind' | 'status'>[],
   options: OptionValues,
   selectedCount = guests.length,
-): Parameters<typeof operationConfirmation>[4] {
+): OperationImpact {
   if (isHaOperation(operation)) return haImpact(operation, guests, options);
   const { name, mode, storage, job, disk } = options;
   // Containers cannot be migrated live.

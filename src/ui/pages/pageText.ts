@@ -1,6 +1,7 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
 import type { Banner, Fact } from '../../contract/pageElements.ts';
+import { summaryLines } from '../preview/previewText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { ContentBlock, PageContent } from './pageController.ts';
 
@@ -88,6 +89,10 @@ function blockLines(block: Block | ContentBlock): string[] {
       return block.blocks.flatMap(blockLines);
     case 'form':
       return [...(block.subjects ?? []), ...block.plan].flatMap(blockLines);
+    case 'preview':
+      return [...summaryLines(block), ...block.details.map((line) => `- ${line}`)];
+    case 'confirmation':
+      return [...blockLines({ kind: 'preview', ...block.preview }), ...block.remarks];
     case 'facts':
       return factLines(block.facts).map((line) => `- ${line}`);
     case 'strips':

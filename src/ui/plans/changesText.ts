@@ -1,8 +1,10 @@
 import { plainText } from '../../base/text.ts';
 import type { PlanChange, PlanVerdict } from '../../contract/intent/plan.ts';
+import { isSettingFinding } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { changeText } from '../changes/planText.ts';
 import { describeSetting } from '../hardware/guestHardware.ts';
+import { previewMessages } from '../preview/previewMessages.ts';
 import { fieldChanges } from './fieldChanges.ts';
 import { planPageMessages as messages } from './planPageMessages.ts';
 
@@ -77,4 +79,12 @@ export function changesText(verdict: Pick<PlanVerdict, 'op' | 'kind' | 'changes'
   const count = listed.length - maxListedChanges;
   const moreText = count > 0 ? ` ${changeTextMessages.andMore({ count })}` : '';
   return `${listed.slice(0, maxListedChanges).join(', ')}${moreText}`;
+}
+
+/** Lists the fields that a planned change sets. A server before 0.9.0 has no plain names for them. */
+export function fieldLines(verdict: PlanVerdict, entry?: object): string[] {
+  const settings = verdict.ranked_findings?.filter(isSettingFinding) ?? [];
+  return settings.length === 0
+    ? fieldChanges(verdict, entry).map((change) => changeText(change, 100))
+    : settings.map(({ label, value }) => plainText(previewMessages.labeled({ label, value })));
 }

@@ -8,9 +8,14 @@ import type { PlanButton, PlanGroup, PlanRow, PlanView, RunSection } from './pla
 
 /** Builds the page content for a plan or run: its verdict, followed by one line per change. */
 export function planContent(view: PlanView): PageContent {
-  const { header, verdict, run, expiresAtMs, counts, facts, emptyText, groups } = view;
+  const { header, verdict, run, expiresAtMs, counts, facts, emptyText, groups, preview } = view;
   const changes = groups.filter(({ isCollapsed }) => !isCollapsed).flatMap(({ rows }) => rows);
-  const banners = verdict === null ? header.banners : [verdict, ...header.banners];
+  // A green banner would contradict the headline below it.
+  const lead =
+    verdict?.tone === 'ok' && preview?.headline
+      ? ({ ...verdict, tone: 'neutral', icon: 'info' } as const)
+      : verdict;
+  const banners = lead === null ? header.banners : [lead, ...header.banners];
   return {
     tab: `${header.title}: ${view.subtitle}`,
     title: header.title,
@@ -31,6 +36,7 @@ export function planContent(view: PlanView): PageContent {
         : (run.resultText ?? run.title),
     blocks: [
       ...(run === null ? [] : [runBlock(run)]),
+      ...(preview === null ? [] : [{ id: 'preview', kind: 'preview', ...preview } as const]),
       ...(counts === '' || emptyText !== null ? [] : [{ id: 'counts', ...text([{ strong: counts }]) }]),
       ...(emptyText === null ? [] : [{ id: 'empty', ...text([{ muted: emptyText }]) }]),
       ...(changes.length === 0
@@ -98,17 +104,18 @@ function subjectOf({ label, node }: PlanRow): Line {
 
 /** Builds the line of a planned change. Warnings and errors go in the notes below it, which are never truncated. */
 function planLine(row: PlanRow): ChangeLine {
-  const { sign, verdict, summary, changes, notes } = row;
+  const { sign, verdict, summary, changes, fields, notes, isPreviewed } = row;
   const isPermitted = verdict.code === planPageMessages.permitted.code;
-  const problems = [...(isPermitted ? [] : [row]), ...row.otherProblems];
+  const problems = isPreviewed ? [] : [...(isPermitted ? [] : [row]), ...row.otherProblems];
   return {
     sign,
     subject: subjectOf(row),
-    summary: isPermitted ? summary : changes,
+    summary: fields.length > 0 ? '' : isPermitted ? summary : changes,
     end: rowLinks(row),
     notes: [
       ...problems.map((problem): Line => [{ state: problem.verdict }, `: ${problem.summary}`]),
-      ...mutedLines(notes),
+      ...fields,
+      ...mutedLines(isPreviewed ? [] : notes),
     ],
   };
 }

@@ -1,3 +1,4 @@
+import type { ChangePreview } from '../../contract/changePreview.ts';
 import type { ChangeLine } from '../../contract/page.ts';
 import type { Banner } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
@@ -24,6 +25,10 @@ export interface PlanRow {
   readonly summary: string;
   /** The changed settings, whatever the verdict; empty if none were reported. */
   readonly changes: string;
+  /** The changed settings, one line each. */
+  readonly fields: readonly string[];
+  /** Whether the plan's preview has its warnings and notes. */
+  readonly isPreviewed: boolean;
   /** The warnings and refusals besides the one in the summary. */
   readonly otherProblems: readonly Pick<PlanRow, 'verdict' | 'summary'>[];
   /** Harmless findings and HA consequences, one sentence each. */
@@ -84,6 +89,8 @@ export interface PlanView {
   /** `null` for a run without a document. */
   readonly planAgain: PlanButton | null;
   readonly apply: PlanButton | null;
+  /** What the plan will do besides setting its fields; `null` if nothing, or once it is applied. */
+  readonly preview: ChangePreview | null;
   readonly groups: readonly PlanGroup[];
   /** The message to show when there are no groups. */
   readonly emptyText: string | null;

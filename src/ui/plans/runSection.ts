@@ -147,6 +147,8 @@ export function itemRow(item: RunItem, snapshot: RunSnapshot, requests: PolledRe
     node: item.node === null ? '' : plainText(item.node, 60),
     summary: operationSign(item.op).label,
     changes: '',
+    fields: [],
+    isPreviewed: false,
     otherProblems: [],
     notes: [],
     line: null,

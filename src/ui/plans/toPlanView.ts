@@ -1,5 +1,7 @@
 import { plainText } from '../../base/text.ts';
+import type { ChangePreview } from '../../contract/changePreview.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import { planFindings } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {
   countChanges,
@@ -13,8 +15,9 @@ import {
   shortId,
 } from '../changes/planText.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';
+import { addsToSummary, toPreview } from '../preview/toPreview.ts';
 import { applyBlockerMessages } from './applyBlockerMessages.ts';
-import { changesText } from './changesText.ts';
+import { changesText, fieldLines } from './changesText.ts';
 import { itemsByEntry } from './itemsByEntry.ts';
 import { isOutageBlocker, planBanners, planVerdict } from './planBanners.ts';
 import { isSummarized, uncomparedText } from './planDiagnostics.ts';
@@ -47,10 +50,20 @@ export function toPlanView(input: PlanViewInput): PlanView {
     expiresAtMs: status.kind === 'ready' ? input.expiresAtMs : null,
     planAgain: name === null ? null : planButton(input, run !== null && !isRunFinished),
     apply: name === null || plan === null || run !== null ? null : applyButton(input, counts),
+    preview: run === null ? planPreview(plan?.verdicts ?? []) : null,
     groups: run === null ? planGroups(input) : runGroups(input, run),
     emptyText: emptyText(input),
     run: run === null ? null : runSection(run, input.requests),
   };
+}
+
+function isPreviewed({ verdict, no_change: isNoOp, ranked_findings: findings }: PlanVerdict): boolean {
+  return findings !== undefined && !isNoOp && (verdict === 'permitted' || verdict === 'warning');
+}
+
+function planPreview(verdicts: readonly PlanVerdict[]): ChangePreview | null {
+  const findings = planFindings(verdicts.filter(isPreviewed)).filter(addsToSummary);
+  return findings.length === 0 ? null : toPreview(findings, { vmids: [] });
 }
 
 function planButton({ status, plan }: PlanViewInput, isRunning: boolean): PlanButton {
@@ -161,6 +174,8 @@ function planRow(verdict: PlanVerdict, { lineOf, entries }: PlanViewInput): Plan
     node: verdict.node === null ? '' : plainText(verdict.node, 60),
     summary: summaryOf(verdict, changes),
     changes: verdict.op === 'delete' ? deletionText(verdict) : changes,
+    fields: verdict.op === 'delete' ? [] : fieldLines(verdict, entries?.[verdict.index]),
+    isPreviewed: isPreviewed(verdict),
     otherProblems: findings
       .filter((finding) => finding.verdict !== 'permitted')
       .map((finding) => ({ verdict: verdictState(finding.verdict), summary: plainText(finding.message) })),

@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { renderConfirmation } from '../../../webview/preview.ts';
 import { systemClock } from '../../base/clock.ts';
 import { matchesWords } from '../../base/matchesWords.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -12,7 +13,8 @@ import {
   type SearchOptions,
   visibleButtons,
 } from '../../ui/host/prompts.ts';
-import { checkTypedAnswer } from '../../ui/host/typedAnswer.ts';
+import { checkTypedAnswer, releasedAnswers } from '../../ui/host/typedAnswer.ts';
+import { confirmationBlock, type Review } from '../../ui/preview/review.ts';
 import type { SearchHit } from '../../ui/search/search.ts';
 import { webMessages } from '../webMessages.ts';
 import { button, Dialog } from './dialog.ts';
@@ -45,6 +47,8 @@ export const prompts: Pick<Host, 'pick' | 'pickMany' | 'input' | 'confirm' | 'as
   },
   input: (options) => promptForText(options, webMessages.ok()),
   async confirm(confirmation) {
+    const { review } = confirmation;
+    if (review !== undefined) return showReview(review, releasedAnswers(confirmation));
     const answer = await (confirmation.kind === 'modal'
       ? ask(confirmation.title, confirmation.detail, { confirm: confirmation.button })
       : promptForText(
@@ -107,6 +111,15 @@ function ask<Id extends string>(
   return dialog.show(html`<p>${detail}</p><div class="dialog-buttons">
     ${button(webMessages.cancel(), () => dialog.close())}
     ${visibleButtons(buttons).map(({ id, label }, index) => button(label, () => dialog.close(id), index === 0))}</div>`);
+}
+
+async function showReview(review: Review, alternatives: readonly string[]): Promise<boolean> {
+  const dialog = new Dialog<boolean>(review.title, 'review');
+  const form = renderConfirmation(confirmationBlock(review, alternatives), (text) =>
+    dialog.close(text !== null),
+  );
+  const subtitle = review.subtitle ? html`<p class="subtitle">${review.subtitle}</p>` : nothing;
+  return (await dialog.show(html`${subtitle}${form}`)) === true;
 }
 
 function promptForText(options: InputOptions, submitLabel: string) {

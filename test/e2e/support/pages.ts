@@ -10,7 +10,7 @@ export function notificationTexts(page: Page): Promise<string[]> {
 }
 
 /** Waits for the webview with this title to load and returns its frame. */
-export function webviewFrame(page: Page, title: string): Promise<Frame> {
+export function webviewFrame(page: Page, title: string | RegExp): Promise<Frame> {
   return waitUntil(
     `the page "${title}"`,
     async () => {
@@ -23,7 +23,7 @@ export function webviewFrame(page: Page, title: string): Promise<Frame> {
         const frameTitle = (await element?.getAttribute('title').catch(() => null)) ?? '';
         const pageTitle = ['', 'Proxbox'].includes(documentTitle) ? frameTitle : documentTitle;
         titles.push(pageTitle);
-        if (pageTitle === title) return frame;
+        if (typeof title === 'string' ? pageTitle === title : title.test(pageTitle)) return frame;
       }
       const notifications = (await notificationTexts(page)).join(' | ');
       throw new Error(

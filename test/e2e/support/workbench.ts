@@ -87,6 +87,10 @@ export interface Workbench {
   choose(label: RegExp, filter?: string): Promise<void>;
   /** Types into the input box with this prompt and presses Enter. */
   fillInputBox(prompt: RegExp, text: string): Promise<void>;
+  /** Types the cluster's name to apply a plan: in an input box, or on a page if the preview is long. */
+  confirmPlan(cluster: string): Promise<void>;
+  /** Types a name into the confirmation page whose title matches, and submits it. */
+  confirmOnPage(title: RegExp, name: string): Promise<Frame>;
   /** Opens a workspace file by name. */
   openFile(name: string): Promise<void>;
   /** Turns on writes for a cluster through the UI. */
@@ -285,6 +289,25 @@ export async function launchWorkbench(options: WorkbenchOptions = {}): Promise<W
         const box = workbench.quickInput().locator('input').first();
         await box.fill(text);
         await box.press('Enter');
+      },
+      async confirmPlan(cluster) {
+        const prompt = messagePattern(changeTextMessages.applyProtectedTitle);
+        const question = messagePattern(changeTextMessages.applyQuestion);
+        const box = workbench.quickInput().filter({ hasText: prompt });
+        await box
+          .or(page.locator('.tab', { hasText: question }))
+          .filter({ visible: true })
+          .first()
+          .waitFor();
+        if (await box.isVisible()) await workbench.fillInputBox(prompt, cluster);
+        else await workbench.confirmOnPage(question, cluster);
+      },
+      async confirmOnPage(title, name) {
+        const frame = await webviewFrame(page, title);
+        await frame.locator('.confirmation input').fill(name);
+        await workbench.saveForReview(`confirmation-${name}`);
+        await frame.locator('.confirmation [type=submit]').click({ noWaitAfter: true });
+        return frame;
       },
       async turnOnWrites(cluster) {
         await workbench.runCommand('Proxbox: Enable Write Access…');

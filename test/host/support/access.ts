@@ -1,6 +1,8 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
+import { confirmationInputs } from '../../../src/contract/changePreview.ts';
 import type { TestApi } from '../../../src/extension/extension.ts';
+import { isConfirmationKey } from '../../../src/ui/flows/confirmationPages.ts';
 
 /** Helpers to access the running extension and to stub VS Code's prompts in host tests. */
 
@@ -72,7 +74,7 @@ export async function withStubbedPrompt<T>(
   }
 }
 
-/** Types a text into every input box that opens while `body` runs, accepts it, and closes the box. */
+/** Types a text into every input box and confirmation page that opens while `body` runs, and accepts it. */
 export async function withTypedInput<T>(text: string, body: () => Promise<T>): Promise<T> {
   const original = vscode.window.createInputBox;
   const fake = (): vscode.InputBox => {
@@ -95,9 +97,19 @@ export async function withTypedInput<T>(text: string, body: () => Promise<T>): P
     });
   };
   Object.defineProperty(vscode.window, 'createInputBox', { configurable: true, writable: true, value: fake });
+  const { pages } = await access();
+  const timer = setInterval(async () => {
+    const pageKey = pages.activePageKey('proxbox.plan');
+    if (pageKey === undefined || !isConfirmationKey(pageKey)) return;
+    const page = await pages.open('proxbox.plan', pageKey).catch(() => undefined);
+    // Only the first answer counts, so a text that does not match cancels.
+    for (const name of [confirmationInputs.confirm, confirmationInputs.cancel])
+      void page?.handle({ kind: 'input', name, value: text });
+  }, 50);
   try {
     return await body();
   } finally {
+    clearInterval(timer);
     Object.defineProperty(vscode.window, 'createInputBox', {
       configurable: true,
       writable: true,

@@ -10,6 +10,8 @@ import type { PickItem, PickOptions } from '../../../src/ui/host/prompts.ts';
 import { visibleButtons } from '../../../src/ui/host/prompts.ts';
 import type { TextSource } from '../../../src/ui/host/textSource.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
+import { dialogLines } from '../../../src/ui/preview/previewText.ts';
+import type { Review } from '../../../src/ui/preview/review.ts';
 import { searchFleet } from '../searchFleet.ts';
 
 /** A prompt that a flow showed. */
@@ -18,6 +20,8 @@ export interface Prompt {
   readonly text: string;
   /** The labels of a picker, the record IDs of a search, or the button IDs of a dialog. */
   readonly choices: readonly string[];
+  /** The preview of a confirmation. `text` includes its details. */
+  readonly review?: Review;
 }
 
 /**
@@ -50,8 +54,9 @@ export function createScriptedHost(
     kind: Prompt['kind'],
     text: string,
     choices: readonly string[] = [],
+    review?: Review,
   ): Promise<string | undefined> => {
-    const prompt = { kind, text, choices };
+    const prompt = { kind, text, choices, ...(review && { review }) };
     shown.prompts.push(prompt);
     const next = answers.shift();
     assert.ok(next !== undefined, `unexpected prompt ${JSON.stringify(prompt)}`);
@@ -103,10 +108,17 @@ export function createScriptedHost(
         shown.drafts = JSON.stringify(value);
       },
     },
-    confirm: async (confirmation) =>
-      confirmation.kind === 'modal'
-        ? (await answer('modal', `${confirmation.title} ${confirmation.detail}`)) === 'yes'
-        : (await answer('typed', `${confirmation.title} ${confirmation.prompt}`)) === confirmation.expected,
+    async confirm(confirmation) {
+      const { kind, title, review } = confirmation;
+      const text =
+        review === undefined
+          ? `${title} ${kind === 'modal' ? confirmation.detail : confirmation.prompt}`
+          : [review.title, ...dialogLines(review), ...review.preview.details].join('\n');
+      const given = await answer(kind, text, [], review);
+      return kind === 'modal'
+        ? given === 'yes'
+        : given !== undefined && [confirmation.expected, review?.name].includes(given);
+    },
     ask: async (question, detail, buttons) =>
       (await choose('ask', `${question} ${detail}`, visibleButtons(buttons), ({ id }) => id))?.[0]?.id,
     notify: async (_severity, text) => void shown.notifications.push(text),

@@ -40,7 +40,6 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
   deleteTitle: 'Request Deletion of {guest}',
   alreadyRequested: '{guest} already has an open request. Complete or reject that request first.',
   checking: 'Checking what will be lost',
-  willShutDown: 'The guest is running and will be shut down first.',
   notShutDown: 'The request was withdrawn because the guest was not shut down. {reason}',
   changedSinceConfirmation:
     'Nothing was done because {guest} changed while you were confirming. Run the command again.',

@@ -6,8 +6,8 @@ import type {
   RequestSubject,
 } from '../../../contract/intent/approvalRequest.ts';
 import { operations } from '../../../contract/operate/operations.ts';
-import { executeConfirmation, lossDetails } from '../../approvals/requestConfirmations.ts';
 import { isOpen } from '../../approvals/requestContent.ts';
+import { executeReview } from '../../approvals/requestReview.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { requestGuestLabel, withClusterDisplayName } from '../../changes/requestGuestLabel.ts';
 import { isRunSuccessful } from '../../changes/runStates.ts';
@@ -33,32 +33,41 @@ export async function confirmAndExecute(
   const { model, clock, host } = context;
   const { active } = access;
   const { blocker } = preview;
-  const needsShutdown =
-    blocker?.code === 'guest_not_stopped' && preview.metadata_snapshot?.status === 'running';
-  if (blocker !== null && !needsShutdown) throw new UserFacingError(blocker.message);
+  const shutsDown = needsShutdown(preview);
+  if (blocker !== null && !shutsDown) throw new UserFacingError(blocker.message);
   const nowMs = clock.now() - model.clockOffsetMs(active.id);
-  const details = [...(needsShutdown ? [messages.willShutDown()] : []), ...lossDetails(preview, nowMs)];
-  if (
-    !(await host.confirm(
-      executeConfirmation(withClusterDisplayName(model, active.id, preview), nowMs, details),
-    ))
-  )
-    return false;
+  const shown = withClusterDisplayName(model, active.id, preview);
+  if (!(await host.confirm(executeReview(shown, nowMs, { shutsDown })))) return false;
+  await executeConfirmed(context, access, preview, await callServer(active, create));
+  return true;
+}
 
-  const created = await callServer(active, create);
+/** Returns whether a request is blocked only by its running guest, which the client then shuts down. */
+export function needsShutdown({ blocker, metadata_snapshot: guest }: RequestPreview): boolean {
+  return blocker?.code === 'guest_not_stopped' && guest?.status === 'running';
+}
+
+/** Approves and executes a new request whose preview the user has confirmed. Withdraws it if that fails. */
+export async function executeConfirmed(
+  context: FlowContext,
+  access: ClusterAccess,
+  preview: RequestPreview,
+  created: ApprovalRequest,
+): Promise<void> {
+  const { model } = context;
+  const { active } = access;
   const request = withClusterDisplayName(model, active.id, created);
   const chosen = { request, reference: { connectionId: active.id, requestId: request.id } };
   try {
     if (!deepEqual(confirmedFacts(preview), confirmedFacts(request)))
       throw new UserFacingError(messages.changedSinceConfirmation({ guest: requestGuestLabel(request) }));
-    if (needsShutdown) await shutDown(context, access, request);
+    if (needsShutdown(preview)) await shutDown(context, access, request);
     await startExecution(context, chosen);
   } catch (error) {
     await withdraw(context, active, request.id);
     throw error;
   }
   await trackExecution(context, chosen);
-  return true;
 }
 
 /** The server compares the guest with the request, so the request must record the guest that the user saw. */
@@ -73,7 +82,7 @@ function confirmedFacts({
 }: RequestSubject): unknown {
   return {
     guest: { ...guest, taken_at: null },
-    confirmation,
+    confirmation: confirmation && { ...confirmation, ranked_findings: undefined },
     replicas,
     snapshot,
     retention: [retention?.fingerprint, retention?.guests],

@@ -3,6 +3,7 @@ import { requestPreviewSchema } from '../../../contract/intent/approvalRequest.t
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import { maxRequestVolumes, requestOptionsFor } from '../../../contract/intent/reclaimableSpace.ts';
+import { selectedVolumeFindings } from '../../approvals/requestReview.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
 import { volumeLossWarning } from '../../text/volumeText.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -35,6 +36,9 @@ export async function requestVolumeDeletion(
         kind: 'unknown',
         name: storage,
         blocker: null,
+        ranked_findings: selectedVolumeFindings(volumes, (vmid) =>
+          context.model.guest(context.model.guestId(clusterId, vmid)),
+        ),
         volumes: volumes.map((volume) => ({ ...volume, state: 'requested' })),
       }),
     create: (intent, reason) =>

@@ -1,15 +1,10 @@
 import type { RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../../contract/intent/requestSubjects.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
-import { keyIssuerNotes } from '../../approvals/keyIssuerNotes.ts';
 import { comparisonTexts } from '../../approvals/requestComparison.ts';
-import {
-  approvalBlocker,
-  approveConfirmation,
-  executeConfirmation,
-  lossDetails,
-} from '../../approvals/requestConfirmations.ts';
+import { approvalBlocker } from '../../approvals/requestConfirmations.ts';
 import { requestPageKey } from '../../approvals/requestPage.ts';
+import { approveReview, executeStoredReview } from '../../approvals/requestReview.ts';
 import { actionMessagesOf } from '../../changes/requestActions.ts';
 import { requestGuestLabel } from '../../changes/requestGuestLabel.ts';
 import type { TextSource } from '../../host/textSource.ts';
@@ -58,7 +53,7 @@ export async function compareRequest(context: FlowContext, argument: unknown): P
   );
 }
 
-/** Approves another user's request after the VMID is typed as confirmation. */
+/** Approves another user's request after its subject's name is typed as confirmation. */
 export async function approveRequest(
   context: FlowContext,
   argument: unknown,
@@ -68,7 +63,7 @@ export async function approveRequest(
   if (chosen === undefined) return;
   if (
     !(await context.host.confirm(
-      approveConfirmation(chosen.request, serverTimeMs(context, chosen.reference)),
+      approveReview(chosen.request, chosen.comparison, serverTimeMs(context, chosen.reference)),
     ))
   )
     return;
@@ -94,15 +89,7 @@ export async function executeRequest(
   if (chosen === undefined) return;
   const { request, reference, comparison } = chosen;
   const nowMs = serverTimeMs(context, reference);
-  const isPending = request.state === 'pending';
-  const details = isPending
-    ? lossDetails(
-        { ...request, side_effects: comparison.sideEffects, last_backup: comparison.last_backup },
-        nowMs,
-      )
-    : [];
-  if (isPending) details.push(...keyIssuerNotes(request));
-  if (!(await context.host.confirm(executeConfirmation(request, nowMs, details)))) return;
+  if (!(await context.host.confirm(executeStoredReview(request, comparison, nowMs)))) return;
   await startExecution(context, chosen);
   await trackExecution(context, chosen);
 }

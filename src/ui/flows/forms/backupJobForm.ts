@@ -154,7 +154,7 @@ async function planJob(
     view: () => ({
       blocks: [planHeading(messages.heading({ count }), null)],
       // An invalid schedule is refused once for each guest.
-      notices: [...new Map(notices.map((notice) => [notice.text, notice])).values()],
+      notices: [...new Map(notices.map((notice) => [notice.finding ?? notice.text, notice])).values()],
     }),
     submit: (didStart) =>
       startAndTrackRun(context, {

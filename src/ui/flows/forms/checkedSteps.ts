@@ -2,6 +2,7 @@ import { plainText } from '../../../base/text.ts';
 import type { Preview } from '../../../contract/operate/consequences.ts';
 import { maxCheckedSteps, type OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { validateText } from '../../../contract/operate/optionDeclarations.ts';
+import { findingNotices } from '../../forms/findingNotices.ts';
 import type { PlanNotice } from '../../forms/form.ts';
 import type { InputParser } from '../../forms/formFields.ts';
 import { formMessages } from '../../forms/formMessages.ts';
@@ -34,6 +35,8 @@ export async function checkSteps(
       results[0]?.verdict === 'refused' && steps.some((step) => step.guest_from === 0);
     const tone = isCreationRefused || refusals.length === steps.length ? 'fail' : 'warn';
     const partial = formMessages.partlyChecked({ count: maxCheckedSteps, cluster });
+    const predicted =
+      tone === 'fail' ? null : (preview ?? (await fetchPreview(access.active.intent, access.cluster, steps)));
     return [
       ...refusals.map(
         ({ reason, message }): PlanNotice => ({
@@ -42,11 +45,10 @@ export async function checkSteps(
           field: steps.length === 1 ? fields[reason ?? ''] : undefined,
         }),
       ),
-      ...(tone === 'fail'
-        ? []
-        : consequenceNotices(preview ?? (await fetchPreview(access.active.intent, access.cluster, steps)))),
+      ...(predicted === null ? [] : consequenceNotices(predicted)),
+      ...findingNotices(results.flatMap(({ ranked_findings: ranked = [] }) => ranked)),
       ...[
-        ...new Set(results.flatMap(({ notes = [] }) => notes)),
+        ...new Set(results.flatMap(({ notes = [], ranked_findings: ranked }) => (ranked ? [] : notes))),
         ...(steps.length > maxCheckedSteps ? [partial] : []),
       ].map((note): PlanNotice => ({ tone: 'neutral', text: plainText(note, 400) })),
     ];
@@ -55,7 +57,8 @@ export async function checkSteps(
   }
 }
 
-function consequenceNotices({ consequences }: Preview): PlanNotice[] {
+function consequenceNotices({ consequences, ranked_findings: ranked }: Preview): PlanNotice[] {
+  if (ranked !== undefined) return findingNotices(ranked);
   const byText = new Map(
     consequences.map((consequence) => [plainText(consequence.message, 400), consequence]),
   );

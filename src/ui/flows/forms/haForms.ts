@@ -159,7 +159,7 @@ async function planSection(
   const blocks = [
     planHeading(label, null),
     summaryFacts(facts),
-    ...previewLines({ consequences: [], ha }).map(text),
+    ...(preview.ranked_findings ? [] : previewLines({ consequences: [], ha }).map(text)),
   ];
   const picture = haChangeMap(context.model, entry, moves);
   return {

@@ -1,6 +1,7 @@
 import { plainText } from '../../../base/text.ts';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import type { AccessNeed } from '../../../contract/access/clusterAccess.ts';
+import type { Finding } from '../../../contract/finding.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
@@ -11,6 +12,7 @@ import { rightsMessages } from '../../access/rightsMessages.ts';
 import { changeText, haChanges, haConsequenceText } from '../../changes/planText.ts';
 import { isRunSuccessful } from '../../changes/runStates.ts';
 import { draftMessages } from '../../drafts/draftMessages.ts';
+import { findingNotices } from '../../forms/findingNotices.ts';
 import type { FormPlan, FormPlanView, PlanNotice } from '../../forms/form.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -53,6 +55,25 @@ export function findingNotice(
   const text =
     code === 'payload_invalid' ? draftMessages.serverTooOld() : withFormLabels(plainText(message, 400));
   return { tone, text, field: tone === 'neutral' ? undefined : field };
+}
+
+/** Returns the refusals among the results of a check, and the findings for its preview. */
+export function checkNotices(
+  {
+    findings: results,
+    ranked_findings: ranked,
+  }: { readonly findings: readonly PlanFinding[]; readonly ranked_findings?: readonly Finding[] | undefined },
+  fieldOf: (result: PlanFinding) => string | undefined,
+): PlanNotice[] {
+  const notices = results.map((result) => findingNotice(result, fieldOf(result)));
+  if (ranked === undefined) return notices;
+  return [
+    ...notices.filter(({ tone }) => tone === 'fail'),
+    ...findingNotices(ranked, ({ explanation }) => {
+      const result = results.find(({ message }) => message === explanation);
+      return result && fieldOf(result);
+    }).map((notice) => ({ ...notice, text: withFormLabels(notice.text) })),
+  ];
 }
 
 /** Replaces the names that documents use for options, such as `cloud_init.ssh_keys`, with their labels in the form. */
@@ -126,7 +147,7 @@ function viewOf(
 ): FormPlanView {
   const own = options.describe(verdict);
   const findings = [
-    ...verdict.findings.map((finding) => findingNotice(finding, options.fieldOf(finding))),
+    ...checkNotices(verdict, options.fieldOf),
     ...accessNotices(clusterId, levelFor(verdict.findings)),
   ];
   const blockers = session.blockers();
@@ -145,7 +166,9 @@ function viewOf(
     notices: [
       ...(blocker === undefined ? [] : [{ tone: 'fail', text: blocker.text } as const]),
       ...findings,
-      ...haChanges(verdict).map((effect) => ({ tone: 'neutral', text: haConsequenceText(effect) }) as const),
+      ...(verdict.ranked_findings ? [] : haChanges(verdict)).map(
+        (effect) => ({ tone: 'neutral', text: haConsequenceText(effect) }) as const,
+      ),
       ...own.notices,
     ],
     details: verdict.changes.length === 0 ? [] : [parameters],

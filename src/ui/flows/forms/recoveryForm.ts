@@ -9,6 +9,7 @@ import type { Banner } from '../../../contract/pageElements.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { toFleetId } from '../../../domain/model/fleetIds.ts';
 import { isWritesDisabledCode } from '../../changes/intentErrors.ts';
+import { findingNotices } from '../../forms/findingNotices.ts';
 import type { Form, FormPlanView, PlanNotice } from '../../forms/form.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { lines, text, verdictBanner } from '../../pages/blocks.ts';
@@ -140,6 +141,7 @@ function lastRunBanner(id: string, recovery: RecoveryProgress): Banner {
 
 function planView(plan: RecoveryPlan, isDrill: boolean, targetId: string): FormPlanView {
   const warning = (message: string): PlanNotice => ({ tone: 'warn', text: message });
+  const { ranked_findings: ranked } = plan;
   const hasWork = plan.guests.some(({ status }) => status === 'ready');
   const settings = [...new Set(plan.guests.flatMap((guest) => guest.settings))].join(', ');
   const details = [...(settings === '' ? [] : [messages.putBack({ settings })]), ...roomLines(plan)];
@@ -154,8 +156,9 @@ function planView(plan: RecoveryPlan, isDrill: boolean, targetId: string): FormP
           : findingNotice(blocker, blocker.field ?? undefined),
       ),
       ...accessNotices(targetId, plan.missing_rights === undefined ? null : 'recovery'),
-      ...guestNotices(plan),
-      ...plan.warnings.map(warning),
+      // Commands to copy stay beside their sentences.
+      ...guestNotices(plan).filter(({ blocks = [] }) => ranked === undefined || blocks.length > 0),
+      ...(ranked === undefined ? plan.warnings.map(warning) : findingNotices(ranked)),
     ],
     hasNoChanges: !hasWork && plan.is_complete,
     idleLabel: messages.nothingLost(),

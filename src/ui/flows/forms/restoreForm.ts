@@ -14,7 +14,7 @@ import { submitRequest } from '../approvals/submitRequest.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { startAndTrackRun } from '../operations/trackRun.ts';
 import { type FormLoader, type FormTarget, formTarget } from './formTarget.ts';
-import { accessNotices, findingNotice } from './intentPlan.ts';
+import { accessNotices, checkNotices } from './intentPlan.ts';
 
 /** The form of Restore Backup. Its subject is the cluster's ID, followed by a VMID or, for a renamed file, a storage. */
 
@@ -100,9 +100,12 @@ function planRestore(
         summaryFacts([[messages.storage(), storage ?? messages.originalStorages()]]),
       ],
       notices: [
-        ...findings.map((finding) => findingNotice(finding, finding.field ?? undefined)),
+        ...checkNotices(preview, ({ field }) => field ?? undefined),
         ...accessNotices(target.entry.id, levelFor(findings)),
-        { tone: shouldOverwrite ? 'warn' : 'neutral', text: effect },
+        // The preview of an overwrite already leads with its loss.
+        ...(shouldOverwrite && preview.ranked_findings
+          ? []
+          : [{ tone: shouldOverwrite ? 'warn' : 'neutral', text: effect } as const]),
       ],
       submitLabel: shouldOverwrite ? messages.overwriteButton() : undefined,
       isDestructive: shouldOverwrite,

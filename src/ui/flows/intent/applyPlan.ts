@@ -13,11 +13,13 @@ import { PlanError } from '../../plans/planError.ts';
 import type { RunFollower } from '../../plans/runFollower.ts';
 import { runResultText } from '../../plans/runSection.ts';
 import type { FlowContext } from '../flowContext.ts';
+import { readAccessTo } from '../operations/clusterAccess.ts';
 import type { PlanDocument } from '../planRegistry.ts';
 import { isDraftKey } from '../planRegistry.ts';
 import { readProtection } from '../protection.ts';
 import { watchWithProgress } from '../watchWithProgress.ts';
 import { askGuestSecrets } from './askGuestSecrets.ts';
+import { deletionConfirmation, finishDeletions, previewDeletions } from './deleteAtOnce.ts';
 import { intentCommandMessages } from './intentCommandMessages.ts';
 import { chooseDocument } from './planDocument.ts';
 import { turnOnWrites } from './toggleWrites.ts';
@@ -48,18 +50,26 @@ export async function applyPlan(context: FlowContext, argument: unknown): Promis
   const { plan } = session;
   const cluster = session.plannedCluster();
   if (plan === null || cluster === null) return;
-  const confirmation = applyConfirmation(
-    plan,
-    cluster.record.name,
-    // A draft is confirmed on its page as in its command's dialog.
-    (await readProtection(context, cluster.id)) ?? (isDraftKey(intentDocument.key) ? 'guarded' : null),
-    session.validForMs(),
-    session.plannedClusterName() ?? undefined,
-  );
-  const isConfirmed = confirmed !== null && deepEqual(confirmedFacts(confirmed), confirmedFacts(plan));
+  // A draft is confirmed on its page as in its command's dialog.
+  const level =
+    (await readProtection(context, cluster.id)) ?? (isDraftKey(intentDocument.key) ? 'guarded' : null);
+  const { name } = cluster.record;
+  const displayName = session.plannedClusterName() ?? undefined;
+  const access = readAccessTo(context, cluster);
+  const deletions = await previewDeletions(access, plan);
+  const nowMs = context.clock.now() - context.model.clockOffsetMs(cluster.connection.id);
+  const confirmation =
+    deletions.length === 0
+      ? applyConfirmation(plan, name, level, session.validForMs(), displayName)
+      : deletionConfirmation(plan, deletions, { name, displayName, level }, nowMs);
+  const isConfirmed =
+    deletions.length === 0 &&
+    confirmed !== null &&
+    deepEqual(confirmedFacts(confirmed), confirmedFacts(plan));
   if (!isConfirmed && !(await context.host.confirm(confirmation))) return;
   const run = await applyConfirmedPlan(context, intentDocument, plan);
   if (run === null) return;
+  if (deletions.length > 0 && isRunSuccessful(run)) return finishDeletions(context, access, run, deletions);
   if (await openOnlyRequest(context, intentDocument, run))
     void context.host.notify('info', runResultText(run));
   else await showRunResult(context, intentDocument, run);

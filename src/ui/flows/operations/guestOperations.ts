@@ -11,7 +11,7 @@ import { formatIntentError } from '../../changes/intentErrors.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
 import { replicaRequestMessages } from '../../changes/replicaRequestMessages.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { fetchPreview, needsConfirmation, previewLines } from '../../operations/consequenceText.ts';
+import { fetchPreview, needsConfirmation } from '../../operations/consequenceText.ts';
 import {
   type GuestRowOperation,
   inapplicableReason,
@@ -22,17 +22,18 @@ import {
   guestsLabel,
   operationConfirmation,
 } from '../../operations/operationConfirmation.ts';
+import { withOperationPreview } from '../../operations/operationPreview.ts';
 import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
 import {
   checkAllSteps,
-  checkForWarnings,
   confirmsWithNotes,
-  readStepNotes,
-  warningsOf,
-} from '../../operations/stepNotes.ts';
+  mayHaveWarnings,
+  stepFindings,
+} from '../../operations/stepChecks.ts';
 import { withHaSteps } from '../../operations/withHaSteps.ts';
+import { isWarningFinding } from '../../preview/toPreview.ts';
 import { submitRequest } from '../approvals/submitRequest.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readProtection } from '../protection.ts';
@@ -209,31 +210,28 @@ async function promptForSteps(
       : null;
   const preview =
     withHa?.preview ?? review?.preview ?? (await fetchPreview(active.intent, access.cluster, steps));
-  const notes = await runPrompt(
-    () => readStepNotes(active.intent, access.cluster, steps, review?.results),
-    connection.name,
+  const readChecks = () => checkAllSteps(active.intent, access.cluster, steps);
+  // A failed check must not prevent a stop. Other operations cannot be described without it.
+  const checks =
+    review?.results ??
+    (confirmsWithNotes(operation)
+      ? await runPrompt(readChecks, connection.name)
+      : needsChecks || needsConfirmation(operation, preview) || steps.some(mayHaveWarnings)
+        ? await readChecks().catch(() => null)
+        : []);
+  const hasWarnings =
+    isAlwaysConfirmed ||
+    stepFindings(checks?.filter(({ verdict }) => verdict === 'ready') ?? []).some(isWarningFinding) ||
+    needsConfirmation(operation, preview);
+  const level = await readProtection(context, clusterId);
+  const question = operationConfirmation(operation, guests, name, level, { ...effects, hasWarnings });
+  if (question === null) return steps;
+  await preflightSteps(access, title, steps, checks ?? []);
+  const confirmation = withOperationPreview(
+    question,
+    { operation, guests, impact: effects, checks, consequences: preview },
+    { nowMs: context.clock.now() - model.clockOffsetMs(connection.id), remarks: withHa ? [withHa.note] : [] },
   );
-  const checks = review?.results ?? (await checkForWarnings(active.intent, access.cluster, steps));
-  const warnings = warningsOf(steps, checks);
-  const confirmation = operationConfirmation(
-    operation,
-    guests,
-    name,
-    await readProtection(context, clusterId),
-    {
-      ...effects,
-      sideEffects: [
-        ...(effects?.sideEffects ?? []),
-        ...(notes ?? []),
-        ...warnings,
-        ...(withHa ? [withHa.note] : []),
-        ...previewLines(preview),
-      ],
-      hasWarnings: isAlwaysConfirmed || warnings.length > 0 || needsConfirmation(operation, preview),
-    },
-  );
-  if (confirmation === null) return steps;
-  await preflightSteps(access, title, steps, checks);
   return (await context.host.confirm(confirmation)) ? (withHa?.steps ?? steps) : null;
 }
 

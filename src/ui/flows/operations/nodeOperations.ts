@@ -4,19 +4,23 @@ import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
 import { nameText } from '../../../domain/text/labels.ts';
+import { withPreview } from '../../changes/applyConfirmation.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import {
   drainLines,
+  drainPreview,
   drainSteps,
   drainSummary,
   maxConcurrentMigrations,
   remainingGuestLines,
   undecidedSteps,
 } from '../../operations/drainText.ts';
-import { nodeShutdownLines } from '../../operations/nodeShutdownText.ts';
+import { nodeShutdownLines, powerOffPreview } from '../../operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../operations/operationConfirmation.ts';
 import { predictionPageKey } from '../../prediction/scenarioKeys.ts';
+import { previewMessages } from '../../preview/previewMessages.ts';
+import { dialogLines } from '../../preview/previewText.ts';
 import { knownRecordId, presetOptionsOf, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
@@ -148,11 +152,13 @@ async function confirmPowerOff(
       button: operationCommandMessages.acceptRisks({ count: risks.length }),
     }));
   if (!areRisksAccepted) return undefined;
-  const effects = [
-    ...nodeShutdownLines(model, clusterId, node, operation, check?.risks),
-    ...(check?.notes ?? []).map((note) => plainText(note, 600)),
-  ];
-  if (!(await context.host.confirm(nodeConfirmation(`${title} ${node}`, node, effects)))) return undefined;
+  const effects = nodeShutdownLines(model, clusterId, node, operation, check?.risks);
+  const confirmation = withPreview(nodeConfirmation(`${title} ${node}`, node), {
+    preview: powerOffPreview(check, effects),
+    button: title,
+    isOnPage: true,
+  });
+  if (!(await context.host.confirm(confirmation))) return undefined;
   // An aggregator before 0.4.0 reports no risks, and rejects the option.
   const isOlderAggregator = check?.verdict === 'ready' && check.risks === undefined;
   return isOlderAggregator ? {} : { accept_risks: [...new Set(risks.map(({ kind }) => kind))] };
@@ -192,14 +198,7 @@ async function confirmAndDrain(
     'proxbox.whatIf',
     predictionPageKey({ clusterId, nodes: [node], mode: 'maintenance' }),
   );
-  const choice = await context.host.ask(
-    operationCommandMessages.drainQuestion({ node }),
-    drainLines(plan).join('\n'),
-    {
-      drain: drainSteps(plan).length + undecided.length === 0 ? null : operationCommandMessages.drainButton(),
-      terminal: terminalButton(plan),
-    },
-  );
+  const choice = await askToDrain(context, node, plan);
   if (choice === 'terminal') await openMaintenanceTerminal(context, clusterId, node, true);
   if (choice !== 'drain') return;
   const movable = undecided.filter((step) => step.possible_target !== undefined);
@@ -239,6 +238,29 @@ async function confirmAndDrain(
       return true;
     },
   });
+}
+
+/** Shows the preview of a drain in a dialog, and its details on request. */
+async function askToDrain(
+  { host }: FlowContext,
+  node: string,
+  plan: DrainPlan,
+): Promise<'drain' | 'terminal' | undefined> {
+  const title = operationCommandMessages.drainQuestion({ node });
+  const button = operationCommandMessages.drainButton();
+  const preview = drainPreview(plan);
+  const hasWork = drainSteps(plan).length + undecidedSteps(plan).length > 0;
+  const lines = preview !== null && hasWork ? dialogLines({ preview }) : drainLines(plan);
+  const choice = await host.ask(title, lines.join('\n'), {
+    drain: hasWork ? button : null,
+    terminal: terminalButton(plan),
+    details: preview !== null && hasWork ? previewMessages.showDetails() : null,
+  });
+  if (choice !== 'details') return choice;
+  const review = preview === null ? undefined : { title, preview, button, isOnPage: true, isExpanded: true };
+  return (await host.confirm({ kind: 'modal', title, detail: '', button, ...(review && { review }) }))
+    ? 'drain'
+    : undefined;
 }
 
 /** Lists the guests that are still on the node after a drain, and offers ways to finish it. */

@@ -1,8 +1,11 @@
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { fetchPreview, previewLines } from '../../operations/consequenceText.ts';
+import { fetchPreview } from '../../operations/consequenceText.ts';
 import { maxConcurrentMigrations } from '../../operations/drainText.ts';
 import { findColocatedGuests, isInMaintenance, returnLines, stepLabel } from '../../operations/returnText.ts';
+import { summaryLines } from '../../preview/previewText.ts';
+import { consequenceFindings } from '../../preview/releasedFindings.ts';
+import { toPreview } from '../../preview/toPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { callServer } from '../pickServer.ts';
 import { type ClusterAccess, confirmOnCluster } from './clusterAccess.ts';
@@ -56,7 +59,8 @@ async function confirmSteps(
   steps: readonly OperationStep[],
 ): Promise<readonly OperationStep[]> {
   const { clusterId, node, active, cluster } = chosen;
-  const consequences = previewLines(await fetchPreview(active.intent, cluster, steps));
+  const findings = consequenceFindings(await fetchPreview(active.intent, cluster, steps));
+  const consequences = summaryLines(toPreview(findings, { vmids: [] }));
   const title = operationCommandMessages.returnTitle({ node });
   const guestOf = (vmid: number) => context.model.guest(context.model.guestId(clusterId, vmid));
   const lines = returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps));

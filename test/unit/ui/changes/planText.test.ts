@@ -4,6 +4,7 @@ import { applyConfirmation, enableWritesConfirmation } from '../../../../src/ui/
 import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessages.ts';
 import { planDiff } from '../../../../src/ui/plans/planDiff.ts';
 import { planPageMessages } from '../../../../src/ui/plans/planPageMessages.ts';
+import { dialogLines } from '../../../../src/ui/preview/previewText.ts';
 import { vmLabel } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { buildPlan, wireVerdict } from './support.ts';
@@ -77,24 +78,22 @@ describe('the confirmation of a plan', () => {
 
   it('lists the consequences for a guarded cluster', () => {
     const confirmation = applyConfirmation(buildPlan(), 'lab', 'guarded', null);
-    assert.ok(confirmation.kind === 'modal');
+    assert.ok(confirmation.kind === 'modal' && confirmation.review);
+    const text = dialogLines(confirmation.review).join('\n');
     assert.match(
-      confirmation.detail,
+      text,
       messagePattern(changeTextMessages.changeOnNode, {
         change: changeTextMessages.createGuest({ guest: vmLabel(140, 'web-4') }),
         node: 'pve2',
       }),
     );
-    assert.match(
-      confirmation.detail,
-      messagePattern(changeTextMessages.haConsequence, { consequence: 'Rule keep-db goes too.' }),
-    );
-    assert.match(confirmation.detail, messagePattern(changeTextMessages.guestsKeepRunning));
-    assert.match(confirmation.detail, messagePattern(changeTextMessages.deletionsNeedApproval));
+    assert.match(text, /Rule keep-db goes too/);
+    assert.match(text, messagePattern(changeTextMessages.deletionsNeedApproval));
   });
 
   it('requires typing the name of a protected cluster', () => {
-    const confirmation = applyConfirmation(buildPlan(), 'prod', 'protected', 252_000);
+    const { review, ...confirmation } = applyConfirmation(buildPlan(), 'prod', 'protected', 252_000);
+    assert.equal(review?.name, 'prod');
     assert.deepEqual(confirmation, {
       kind: 'typed',
       title: changeTextMessages.applyProtectedTitle({ cluster: 'prod' }),

@@ -1,0 +1,21 @@
+import { plainText } from '../../base/text.ts';
+import type { Finding } from '../../contract/finding.ts';
+import { addsToSummary, isWarningFinding } from '../preview/toPreview.ts';
+import type { PlanNotice } from './form.ts';
+
+/**
+ * Returns the notices that make up a form's preview. They leave out what the form's own summary says.
+ *
+ * @param fieldOf returns the field that also shows a warning.
+ */
+export function findingNotices(
+  findings: readonly Finding[],
+  fieldOf: (finding: Finding) => string | undefined = () => undefined,
+): PlanNotice[] {
+  return findings.filter(addsToSummary).map((finding) => ({
+    finding,
+    tone: isWarningFinding(finding) ? 'warn' : 'neutral',
+    text: plainText(finding.explanation ?? finding.value, 400),
+    field: isWarningFinding(finding) ? fieldOf(finding) : undefined,
+  }));
+}
