@@ -312,7 +312,7 @@ describe('changing guests with two-person approval', function () {
     await line.filter({ hasText: 'name: db-01 # reviewed' }).waitFor();
     await workbench.runCommand('Proxbox: Plan Changes');
     const title = `${planPageMessages.planTitle()}: drifted.proxbox-intent.yaml → lab`;
-    await waitForText(await workbench.webviewFrame(title), /ha\.state/);
+    await waitForText(await workbench.webviewFrame(title), /HA state: unmanaged → started/);
     await workbench.saveForReview('intent-plan-ha');
   });
 

@@ -184,7 +184,8 @@ describe('everyday jobs, started from a row of the tree', function () {
   it('adds a guest to HA', async () => {
     await menu('netbox (CT 251)', 'High Availability > Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
-    await answer(messagePattern(consequenceMessages.cannotFailOver), operations.add_to_ha.title);
+    const { label } = consequenceMessages.cannotFailOver.finding({ guest: '', failed: '', reason: '' });
+    await answer(inOrder(label), operations.add_to_ha.title);
     await expectNotification(inOrder(`${netbox}: ${haStepMessages.added()}`));
   });
 
