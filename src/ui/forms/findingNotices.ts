@@ -13,9 +13,13 @@ export function findingNotices(
   fieldOf: (finding: Finding) => string | undefined = () => undefined,
 ): PlanNotice[] {
   return findings.filter(addsToSummary).map((finding) => ({
-    finding,
-    tone: isWarningFinding(finding) ? 'warn' : 'neutral',
-    text: plainText(finding.explanation ?? finding.value, 400),
+    ...findingNotice(finding),
     field: isWarningFinding(finding) ? fieldOf(finding) : undefined,
   }));
+}
+
+/** Returns the notice that shows a finding as part of a form's preview. */
+export function findingNotice(finding: Finding): PlanNotice {
+  const text = plainText(finding.explanation ?? finding.value, 400);
+  return { finding, tone: isWarningFinding(finding) ? 'warn' : 'neutral', text };
 }

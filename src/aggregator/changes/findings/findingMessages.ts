@@ -104,7 +104,7 @@ export const lossMessages = defineFindings('loss', {
   pruned: losesData('Next run', '{count} of {total} {total:backup|backups} will be removed'),
   nothingPruned: reassures('Next run', 'Removes no backups ({total} {total:stays|stay})'),
   nothingToPrune: informs('Existing backups', 'None'),
-  prunedLater: later('Later runs', 'Remove {count} of the existing backups'),
+  prunedLater: later('Over time', 'New backups will replace {count} existing {count:one|ones}'),
   pruningUnchecked: unchecked('Next run', 'Not checked, and may remove backups'),
 });
 

@@ -10,6 +10,7 @@ import type { Block } from '../../../contract/page.ts';
 import { describeRetention, describeSchedule } from '../../../domain/backups/describeJob.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { planHeading } from '../../drafts/planSummary.ts';
+import { findingNotice } from '../../forms/findingNotices.ts';
 import type { Form, FormPlan, FormPlanView, PlanNotice } from '../../forms/form.ts';
 import { previewJobChange, retentionStep } from '../../operations/jobChanges.ts';
 import { buttons, text } from '../../pages/blocks.ts';
@@ -121,7 +122,7 @@ export function planJobRequest(
 }
 
 function previewView(preview: RetentionPreview, nowMs: number): FormPlanView {
-  const { job, blocker, notes, needs_approval: needsApproval } = preview;
+  const { job, blocker, notes, needs_approval: needsApproval, ranked_findings: ranked } = preview;
   const removes = preview.guests.some(({ removed }) => removed > 0);
   const notices = (tone: PlanNotice['tone'], texts: readonly string[]): PlanNotice[] =>
     texts.map((text) => ({ tone, text: plainText(text, 600) }));
@@ -129,8 +130,12 @@ function previewView(preview: RetentionPreview, nowMs: number): FormPlanView {
     blocks: [planHeading(messages.heading({ job: plainText(job, 64) }), null)],
     notices: [
       ...notices('fail', blocker === null ? [] : [blocker.message]),
-      ...notices('warn', needsApproval ? [retentionLoss(preview), messages.needsApproval()] : []),
-      ...notices('neutral', notes),
+      ...(ranked === undefined
+        ? [
+            ...notices('warn', needsApproval ? [retentionLoss(preview), messages.needsApproval()] : []),
+            ...notices('neutral', notes),
+          ]
+        : ranked.map(findingNotice)),
     ],
     illustration: retentionStrips(preview, nowMs),
     picture: removes ? retentionTable(preview) : null,
