@@ -9,7 +9,7 @@ import { driveRemoval } from '../guest/cloudInitDrive.ts';
 import { importedImage } from '../guest/devices.ts';
 import { guestChanges } from '../guest/guestChanges.ts';
 import { desiredDisks } from '../guest/guestParams.ts';
-import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/preparedChange.ts';
+import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/preparedCall.ts';
 import { ForbiddenChangeError, sendChange } from '../guest/sendChange.ts';
 import { updateCalls } from '../guest/updateCalls.ts';
 import { readGuestState } from '../probe/guestState.ts';

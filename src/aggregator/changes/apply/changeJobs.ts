@@ -5,7 +5,7 @@ import { type ChangeResult, changeResult } from '../changeResult.ts';
 import { changeServiceMessages } from '../changeServiceMessages.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { desiredName, formatFields } from '../guest/optionChanges.ts';
-import { changedKeysOf, type PreparedCall } from '../guest/preparedChange.ts';
+import { changedKeysOf, type PreparedCall } from '../guest/preparedCall.ts';
 import { setupMessages } from '../plan/setupMessages.ts';
 import { readGuestState } from '../probe/guestState.ts';
 import type { TaskJob } from '../tasks/taskJob.ts';

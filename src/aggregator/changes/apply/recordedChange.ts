@@ -7,7 +7,7 @@ import { scrub } from '../../store/audit/scrub.ts';
 import type { RunItemRecord } from '../../store/repositories/runRepository.ts';
 import { desiredDisks, desiredNics } from '../guest/guestParams.ts';
 import { listedValue } from '../guest/optionChanges.ts';
-import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/preparedChange.ts';
+import { changedKeysOf, createsGuest, type PreparedCall } from '../guest/preparedCall.ts';
 
 /** Records a change before it is sent, so that another process can verify it after a crash. */
 

@@ -1,5 +1,5 @@
 import { isNicKey } from '../../../base/deviceKeys.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import {
   bindMountsOf,
   type NewGuestOptions,

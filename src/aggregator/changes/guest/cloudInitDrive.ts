@@ -1,12 +1,12 @@
 import { isDiskKey } from '../../../base/deviceKeys.ts';
-import { parseDisk, parseDisks } from '../../../base/guestDisk.ts';
+import { parseDisks } from '../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../contract/intent/options/guestOptions.ts';
 import { codecs } from '../../../contract/intent/options/optionCodecs.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import { desiredDisks } from './guestParams.ts';
-import type { PreparedCall } from './preparedChange.ts';
+import type { PreparedCall } from './preparedCall.ts';
 
 /** Recreates the cloud-init drive of a new clone where its entry lists it. The drive holds only generated data. */
 
@@ -45,16 +45,4 @@ export function driveRemoval(
     existingConfig: { [key]: next[key] ?? '' },
     completes: 'cloudInitDrive',
   };
-}
-
-/** Returns whether a call removes nothing but the cloud-init volume that is named after its own VM. */
-export function removesOwnDrive({
-  path,
-  params,
-  existingConfig,
-}: Pick<PreparedCall, 'path' | 'params' | 'existingConfig'>): boolean {
-  const key = String(params.delete);
-  const { volume } = parseDisk(key, existingConfig?.[key] ?? '');
-  const owner = /[:/]vm-(\d+)-cloudinit(?:\.\w+)?$/.exec(volume)?.[1];
-  return isDiskKey('qemu', key) && path.endsWith(`/qemu/${owner}/config`);
 }

@@ -1,5 +1,5 @@
 import { guestPath } from '../../../pve/api/paths.ts';
-import type { PreparedCall } from './preparedChange.ts';
+import type { PreparedCall } from './preparedCall.ts';
 
 /**
  * Returns the calls that enlarge disks. Proxmox needs a separate resize call, and ignores a size among a disk's

@@ -1,10 +1,10 @@
 import { isDiskKey, isNicKey } from '../../../base/deviceKeys.ts';
+import { parseDisk } from '../../../base/guestDisk.ts';
 import type { PveParams } from '../../../pve/pveClient.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
-import { removesOwnDrive } from './cloudInitDrive.ts';
 import { guestSettingMessages } from './guestSettingMessages.ts';
 import { isRootOnlyDevice } from './hostDevices.ts';
-import { configMethod, type PreparedCall } from './preparedChange.ts';
+import { configMethod, type PreparedCall } from './preparedCall.ts';
 
 /** Sends the Proxmox API calls that create or reconfigure a guest, after checking them against an allowlist. */
 
@@ -168,4 +168,16 @@ function allowedParams({
     ...(deleted !== '' && { delete: deleted }),
     ...(discarded !== '' && { revert: discarded }),
   };
+}
+
+/** Returns whether a call removes nothing but the cloud-init volume that is named after its own VM. */
+function removesOwnDrive({
+  path,
+  params,
+  existingConfig,
+}: Pick<PreparedCall, 'path' | 'params' | 'existingConfig'>): boolean {
+  const key = String(params.delete);
+  const { volume } = parseDisk(key, existingConfig?.[key] ?? '');
+  const owner = /[:/]vm-(\d+)-cloudinit(?:\.\w+)?$/.exec(volume)?.[1];
+  return isDiskKey('qemu', key) && path.endsWith(`/qemu/${owner}/config`);
 }

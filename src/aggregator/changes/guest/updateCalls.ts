@@ -3,7 +3,7 @@ import type { ParsedDiff } from '../../../contract/intent/diff.ts';
 import { guestPath } from '../../../pve/api/paths.ts';
 import type { GuestState } from '../probe/guestState.ts';
 import type { GuestChanges } from './guestChanges.ts';
-import { configMethod, type PreparedCall } from './preparedChange.ts';
+import { configMethod, type PreparedCall } from './preparedCall.ts';
 import { resizeCalls } from './resizeCalls.ts';
 /** Returns the calls that make these changes to a guest. The digest makes Proxmox reject them after a concurrent change. */
 export function updateCalls(

@@ -14,7 +14,8 @@ import {
   isSettingKey,
 } from '../guest/guestParams.ts';
 import { desiredName } from '../guest/optionChanges.ts';
-import { blockedChange, type PreparedCall, type PreparedChange } from '../guest/preparedChange.ts';
+import type { PreparedCall } from '../guest/preparedCall.ts';
+import { blockedChange, type PreparedChange } from '../guest/preparedChange.ts';
 import { resizeCalls } from '../guest/resizeCalls.ts';
 import { outageFindings } from '../preflight/outageFindings.ts';
 import { reusedVmidFindings } from '../preflight/reusedVmidFindings.ts';

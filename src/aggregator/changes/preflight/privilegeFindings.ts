@@ -8,7 +8,7 @@ import { blocked, type CheckResult } from '../findings/checkResult.ts';
 import { sourceOf } from '../guest/devices.ts';
 import { isSettingKey } from '../guest/guestParams.ts';
 import { mappingPath } from '../guest/hostDevices.ts';
-import type { PreparedCall } from '../guest/preparedChange.ts';
+import type { PreparedCall } from '../guest/preparedCall.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { preflightMessages } from './preflightMessages.ts';
 

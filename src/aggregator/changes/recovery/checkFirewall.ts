@@ -6,7 +6,7 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseNics } from '../../../pve/guestConfig.ts';
 import { warning } from '../findings/checkResult.ts';
 import { checkMessages } from '../findings/findingMessages.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import type { GuestDraft, PlanContext } from './planContext.ts';
 import { addFindings } from './planContext.ts';

@@ -14,7 +14,7 @@ import { backupRules } from '../guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { readTaskHistory } from '../probe/taskHistory.ts';
 import { toListedBackups } from '../restore/backupList.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import { restoreMessages } from '../restore/restoreMessages.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { isKnownBackup, isOneGuest, matchOf, savedIdentityOf, vmidsOf } from './lostGuests.ts';

@@ -10,7 +10,7 @@ import {
 import { lastIdentityOf } from '../../collect/backups/backupInventory.ts';
 import { isOriginalIn } from '../../collect/vmids/recoveredGuests.ts';
 import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import type { Candidate, LostGuest, StorageGuest } from './planContext.ts';
 
 /** What is known about a lost guest. */

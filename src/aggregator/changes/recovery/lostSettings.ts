@@ -4,7 +4,7 @@ import type { SettingChange } from '../../../contract/model/history.ts';
 import { toGuestProfile } from '../../collect/backups/guestProfiles.ts';
 import { redactSetting, toSettingChange } from '../../collect/guestConfigs/compareSettings.ts';
 import { type CheckResult, warning } from '../findings/checkResult.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { savedIdentityOf } from './lostGuests.ts';
 import type { LostGuest, PlanContext } from './planContext.ts';

@@ -14,7 +14,7 @@ import { settingConflicts } from '../preflight/settingConflicts.ts';
 import { vcpuFindings } from '../preflight/startFindings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { usableLocations } from '../restore/backupList.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import { findMissingImages } from '../restore/missingFiles.ts';
 import { newGuestFindings } from '../restore/newGuestFindings.ts';
 import { bindMountsOf, newGuestCall, type RestoreTarget, withBridges } from '../restore/restoreCall.ts';

@@ -28,7 +28,7 @@ import type { IntentActor } from '../intentActor.ts';
 import { firstBlocker } from '../preflight/findings.ts';
 import type { ClusterFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe, OrphanedVolumes } from '../probe/clusterProbe.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import type { RestoreTarget } from '../restore/restoreCall.ts';
 import type { MissingRights } from './missingRights.ts';
 import type { RecoverySources, SavedSource } from './recoverySources.ts';

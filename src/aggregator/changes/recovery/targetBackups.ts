@@ -6,8 +6,8 @@ import type { GuestSeries } from '../backupOwners/splitBackups.ts';
 import { maxReadsPerVmid, splitBackups } from '../backupOwners/splitBackups.ts';
 import type { CheckResult } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
 import { inspectBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 
 /** The backups on one storage of the target. */
 export type TargetListing = BackupListing & { readonly isShared: boolean };

@@ -5,7 +5,7 @@ import { asWarning, blocked, type CheckResult } from '../findings/checkResult.ts
 import { checkMessages } from '../findings/findingMessages.ts';
 import type { ClusterFacts, StorageFacts } from '../probe/clusterFacts.ts';
 import { memoryFindings, readUncommittedMemory } from '../restore/freeMemory.ts';
-import type { InspectedBackup } from '../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../restore/inspectedBackup.ts';
 import type { RestoreTarget } from '../restore/restoreCall.ts';
 import { diskStorages, disksByStorage, readRestoreFacts, spaceFindings } from '../restore/restoreFindings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';

@@ -6,7 +6,7 @@ import type { MacOwner } from '../clusterAccess.ts';
 import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { macsIn } from './fleetMacs.ts';
-import type { InspectedBackup } from './inspectBackup.ts';
+import type { InspectedBackup } from './inspectedBackup.ts';
 import { restoreMessages as messages } from './restoreMessages.ts';
 
 /** Decides whether a restored guest keeps the MAC addresses and the UUID in its backup. */

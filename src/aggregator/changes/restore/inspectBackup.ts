@@ -1,5 +1,4 @@
 import { storageOfVolume } from '../../../base/volumeId.ts';
-import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
@@ -7,7 +6,6 @@ import { pveApi } from '../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { canSeeBackups } from '../../../pve/permissions.ts';
-import type { SavedConfig } from '../../../pve/savedConfig.ts';
 import { parseSavedConfig } from '../../../pve/savedConfig.ts';
 import type { RawRow } from '../../../pve/values.ts';
 import { toSavedContent } from '../../collect/backups/backupEvidence.ts';
@@ -26,17 +24,10 @@ import { mayBeCopyOf } from '../guards/duplicates/copyReader.ts';
 import type { GuestFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { toListedBackups, usableLocations } from './backupList.ts';
+import type { InspectedBackup } from './inspectedBackup.ts';
 import { restoreMessages } from './restoreMessages.ts';
 
 /** Finds a backup and reads its configuration. */
-
-/** A backup in which Proxmox reports no damage. A failed test does not prevent another attempt to restore it as a new guest. */
-export interface InspectedBackup {
-  readonly listEntry: ListedBackup;
-  /** The backups with the same VMID on its storage. */
-  readonly listing: BackupListing;
-  readonly config: SavedConfig;
-}
 
 /**
  * Reads a backup through the node that will restore it, or returns why it cannot be restored. Rejects with

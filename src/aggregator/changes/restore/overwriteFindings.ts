@@ -5,7 +5,7 @@ import { destroyedVolumes } from '../guards/guestData/volumeFindings.ts';
 import { firstRefusal } from '../guards/rules.ts';
 import { removalFindings } from '../preflight/diskAccessFindings.ts';
 import type { VolumeFilter } from '../preflight/volumeUse.ts';
-import type { InspectedBackup } from './inspectBackup.ts';
+import type { InspectedBackup } from './inspectedBackup.ts';
 import { restoreCall } from './restoreCall.ts';
 import {
   isPrivileged,

@@ -4,7 +4,7 @@ import type { RestoreOptions } from '../../../contract/operate/restore.ts';
 import { nodePath } from '../../../pve/api/paths.ts';
 import { allocatedDisks } from '../../../pve/savedConfig.ts';
 import { parseTags, pendingTag } from '../guest/tags.ts';
-import type { InspectedBackup } from './inspectBackup.ts';
+import type { InspectedBackup } from './inspectedBackup.ts';
 
 /** Builds the Proxmox call that restores a backup. It omits `force`, so Proxmox rejects it if the VMID is in use. */
 

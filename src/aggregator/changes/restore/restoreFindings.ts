@@ -18,7 +18,7 @@ import {
 import { tagFindings } from '../preflight/tagFindings.ts';
 import { acceptsNewVolumes, type ClusterFacts, type StorageFacts } from '../probe/clusterFacts.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
-import type { InspectedBackup } from './inspectBackup.ts';
+import type { InspectedBackup } from './inspectedBackup.ts';
 import { missingFileFindings } from './missingFiles.ts';
 import { type RestoreCall, type RestoreTarget, targetStorageOf } from './restoreCall.ts';
 import { restoreMessages } from './restoreMessages.ts';

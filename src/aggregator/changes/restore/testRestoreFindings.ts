@@ -8,7 +8,7 @@ import { firstBlocker } from '../preflight/findings.ts';
 import type { ClusterProbe } from '../probe/clusterProbe.ts';
 import { startRefusal } from './copySafety.ts';
 import { readFreeMemory } from './freeMemory.ts';
-import type { InspectedBackup } from './inspectBackup.ts';
+import type { InspectedBackup } from './inspectedBackup.ts';
 import { findMissingImages } from './missingFiles.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
 import { bindMountsOf, newGuestCall, type RestoreCall, type RestoreTarget } from './restoreCall.ts';

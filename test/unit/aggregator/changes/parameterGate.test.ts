@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { PreparedCall } from '../../../../src/aggregator/changes/guest/preparedChange.ts';
+import type { PreparedCall } from '../../../../src/aggregator/changes/guest/preparedCall.ts';
 import { ForbiddenChangeError, sendChange } from '../../../../src/aggregator/changes/guest/sendChange.ts';
 import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';

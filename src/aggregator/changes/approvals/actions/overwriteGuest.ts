@@ -24,12 +24,8 @@ import { ClusterProbe } from '../../probe/clusterProbe.ts';
 import { readSnapshots } from '../../probe/guestSnapshots.ts';
 import { chooseOverwriteMacs } from '../../restore/chooseMacs.ts';
 import { earlierFailureFindings } from '../../restore/earlierFailureFindings.ts';
-import {
-  damageFindings,
-  type InspectedBackup,
-  inspectBackup,
-  judgeForGuest,
-} from '../../restore/inspectBackup.ts';
+import { damageFindings, inspectBackup, judgeForGuest } from '../../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../../restore/inspectedBackup.ts';
 import { overwriteFindings, overwrittenVolumes } from '../../restore/overwriteFindings.ts';
 import { type RestoreCall, restoreCall, targetStorageOf } from '../../restore/restoreCall.ts';
 import { approvalRequestMessages } from '../approvalRequestMessages.ts';

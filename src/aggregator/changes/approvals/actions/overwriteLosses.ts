@@ -3,7 +3,7 @@ import { volumesOf } from '../../../../base/guestDisk.ts';
 import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { redactedConfig } from '../../../../pve/guestDetail.ts';
 import { parseTags, pendingTag } from '../../guest/tags.ts';
-import type { InspectedBackup } from '../../restore/inspectBackup.ts';
+import type { InspectedBackup } from '../../restore/inspectedBackup.ts';
 import { disksByStorage } from '../../restore/restoreFindings.ts';
 import type { LiveGuest } from '../guestSnapshot.ts';
 import { type ActionEffect, toEffect } from './guardedAction.ts';
