@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Frame } from 'playwright-core';
-import { haStepMessages } from '../src/aggregator/changes/operations/haStepMessages.ts';
+import { haStepMessages } from '../src/aggregator/changes/workflows/operations/haStepMessages.ts';
 import { operations } from '../src/contract/operate/operations.ts';
 import { recoveryMessages } from '../src/domain/alarms/rules/recoveryMessages.ts';
 import { fixMessages } from '../src/domain/fixes/fixMessages.ts';

@@ -1,5 +1,5 @@
-import { optionFormats } from '../../src/aggregator/changes/guest/deviceOptions.ts';
-import { nicModels } from '../../src/aggregator/changes/guest/mergeDevice.ts';
+import { optionFormats } from '../../src/aggregator/changes/checks/settings/deviceOptions.ts';
+import { nicModels } from '../../src/aggregator/changes/checks/settings/mergeDevice.ts';
 import { groupBy } from '../../src/base/groupBy.ts';
 import { deviceSchema, guestPayloadSchema } from '../../src/contract/intent/guestPayload.ts';
 import { table } from './markdownTable.ts';

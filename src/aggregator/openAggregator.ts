@@ -13,13 +13,13 @@ import {
   startAlarms,
   startHistory,
 } from './backgroundServices.ts';
-import { readMonitoredClusters } from './changes/backupOwners/monitoredClusters.ts';
-import type { CopySources } from './changes/clusterAccess.ts';
-import { readOutageInputs } from './changes/guards/nodes/readOutageInputs.ts';
-import { OwnerSurvey } from './changes/ownerSurvey/ownerSurvey.ts';
-import { FleetMacReader, readClaimedMacs } from './changes/restore/fleetMacs.ts';
-import { readNamedBackups } from './changes/restore/namedBackups.ts';
-import { readWorkInProgress } from './changes/rolling/workInProgress.ts';
+import { readOutageInputs } from './changes/checks/guards/nodes/readOutageInputs.ts';
+import { FleetMacReader, readClaimedMacs } from './changes/checks/restore/fleetMacs.ts';
+import { readNamedBackups } from './changes/checks/restore/namedBackups.ts';
+import { readMonitoredClusters } from './changes/facts/backupOwners/monitoredClusters.ts';
+import type { CopySources } from './changes/facts/clusterAccess.ts';
+import { OwnerSurvey } from './changes/workflows/ownerSurvey/ownerSurvey.ts';
+import { readWorkInProgress } from './changes/workflows/rolling/workInProgress.ts';
 import { storedEvidenceOf } from './collect/backups/storedEvidence.ts';
 import { readLastKnownMacs } from './collect/details/lastKnownMacs.ts';
 import type { LostGuestFinder } from './collect/details/lostGuestFinder.ts';

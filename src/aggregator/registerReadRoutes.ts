@@ -1,9 +1,9 @@
 import { type Disposable, DisposableStore } from '../base/lifecycle.ts';
 import type { AggregatorOptions } from './aggregatorOptions.ts';
 import { AdvisoryMonitor } from './alarms/advisories/advisoryMonitor.ts';
-import { EmptyHostBackups } from './changes/recovery/emptyHostBackups.ts';
-import { SurvivingDiskReader } from './changes/recovery/survivingDiskReader.ts';
-import { UnlimitedJobReader } from './changes/space/unlimitedJobs.ts';
+import { UnlimitedJobReader } from './changes/checks/space/unlimitedJobs.ts';
+import { EmptyHostBackups } from './changes/workflows/recovery/emptyHostBackups.ts';
+import { SurvivingDiskReader } from './changes/workflows/recovery/survivingDiskReader.ts';
 import { AdvisoryEvidenceReader } from './collect/details/advisoryEvidence.ts';
 import { FleetAddressIndex } from './collect/details/fleetAddressIndex.ts';
 import { FleetBackupReader } from './collect/details/fleetBackups.ts';

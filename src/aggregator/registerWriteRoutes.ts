@@ -1,6 +1,6 @@
 import type { AggregatorOptions, WriteServices } from './aggregatorOptions.ts';
-import { toActor } from './changes/actorLookup.ts';
-import { RecoveryService } from './changes/recovery/recoveryService.ts';
+import { toActor } from './changes/facts/actorLookup.ts';
+import { RecoveryService } from './changes/workflows/recovery/recoveryService.ts';
 import { registerPageRoutes } from './plugin/registerPageRoutes.ts';
 import type { FleetReaders } from './registerReadRoutes.ts';
 import { presentedKey } from './serve/access/presentedKey.ts';

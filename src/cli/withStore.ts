@@ -1,5 +1,5 @@
 import { userInfo } from 'node:os';
-import { serverActorSuffix } from '../aggregator/changes/intentActor.ts';
+import { serverActorSuffix } from '../aggregator/changes/facts/intentActor.ts';
 import { type ResolvedConfig, secretsOf } from '../aggregator/config/config.ts';
 import { createJsonLogger, type LogLevel } from '../aggregator/serve/jsonLogger.ts';
 import type { AuditActor } from '../aggregator/store/accounts/keyRepository.ts';

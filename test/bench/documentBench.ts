@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { exportDocument } from '../../src/aggregator/changes/documents/exportDocument.ts';
-import { planDocument } from '../../src/aggregator/changes/documents/planDocument.ts';
-import type { IntentActor } from '../../src/aggregator/changes/intentActor.ts';
+import type { IntentActor } from '../../src/aggregator/changes/facts/intentActor.ts';
+import { exportDocument } from '../../src/aggregator/changes/workflows/documents/exportDocument.ts';
+import { planDocument } from '../../src/aggregator/changes/workflows/documents/planDocument.ts';
 import { delay, systemClock } from '../../src/base/clock.ts';
 import { documentToDiffs } from '../../src/contract/intent/intentDocument.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
-import { jobRequestMessages } from '../../src/aggregator/changes/approvals/jobs/jobRequestMessages.ts';
-import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
+import { harmfulValueMessages } from '../../src/aggregator/changes/checks/documentEntries/harmfulValueMessages.ts';
+import { jobRequestMessages } from '../../src/aggregator/changes/workflows/approvals/jobs/jobRequestMessages.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
 import { storageHealthMessages } from '../../src/ui/capacity/storageHealthMessages.ts';
 import { creationMessages } from '../../src/ui/drafts/creationMessages.ts';

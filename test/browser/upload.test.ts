@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createHash, randomBytes } from 'node:crypto';
-import { uploadMessages } from '../../src/aggregator/changes/uploads/uploadMessages.ts';
+import { uploadMessages } from '../../src/aggregator/changes/workflows/uploads/uploadMessages.ts';
 import { uploadPromptMessages as messages } from '../../src/ui/flows/uploads/uploadPromptMessages.ts';
 import { webMessages } from '../../src/web/webMessages.ts';
 import { choose, runFromMenu, type Site, screenFaults, startSite } from './consoleHarness.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
-import { effectMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
-import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
-import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
+import { effectMessages } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
+import { haStepMessages } from '../../src/aggregator/changes/workflows/operations/haStepMessages.ts';
+import { migrationCheckMessages } from '../../src/aggregator/changes/workflows/operations/migrationCheckMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
 import { guestStateMessages } from '../../src/domain/states/guestStateMessages.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
+import { guestRecoveryMessages } from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import { reconnectMessages } from '../../src/contract/config/reconnectMessages.ts';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { tlsPromptMessages } from '../../src/extension/connections/tlsPromptMessages.ts';

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { consoleProxyMessages } from '../../src/aggregator/changes/consoleProxy/consoleProxyMessages.ts';
+import { consoleProxyMessages } from '../../src/aggregator/changes/workflows/consoleProxy/consoleProxyMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { rightsMessages } from '../../src/ui/access/rightsMessages.ts';

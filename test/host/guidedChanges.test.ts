@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';

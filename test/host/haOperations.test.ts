@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { effectMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
-import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
+import { effectMessages } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
+import { haStepMessages } from '../../src/aggregator/changes/workflows/operations/haStepMessages.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
 import type { TestApi } from '../../src/extension/extension.ts';

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import * as vscode from 'vscode';
-import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { approvalRequestMessages } from '../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';
 import type { TestApi } from '../../src/extension/extension.ts';

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert';
-import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
+import { restoreMessages } from '../../src/aggregator/changes/checks/restore/restoreMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
 import { putBackup } from '../support/putGuest.ts';
 import { access, closePages, setConnections } from './support/access.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { announcesEnd } from '../../src/aggregator/alarms/notifications/noticeKinds.ts';
 import { notificationTextMessages as messages } from '../../src/aggregator/alarms/notifications/notificationTextMessages.ts';
-import { listNotices } from '../../src/aggregator/changes/notices/listNotices.ts';
+import { listNotices } from '../../src/aggregator/changes/workflows/notices/listNotices.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { enableWrites, type IntentService, type Person, startIntentService } from './intentHarness.ts';
 

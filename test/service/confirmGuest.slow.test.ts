@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { confirmationMessages } from '../../src/aggregator/changes/approvals/confirmations/confirmationMessages.ts';
+import { confirmationMessages } from '../../src/aggregator/changes/workflows/approvals/confirmations/confirmationMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { consequenceMessages as messages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
-import { previewMessages } from '../../src/aggregator/changes/rolling/rollingMessages.ts';
+import { consequenceMessages as messages } from '../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
+import { previewMessages } from '../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';

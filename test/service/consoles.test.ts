@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { consoleProxyMessages } from '../../src/aggregator/changes/consoleProxy/consoleProxyMessages.ts';
-import { maxConsolesPerKey } from '../../src/aggregator/changes/consoleProxy/consoleService.ts';
+import { consoleProxyMessages } from '../../src/aggregator/changes/workflows/consoleProxy/consoleProxyMessages.ts';
+import { maxConsolesPerKey } from '../../src/aggregator/changes/workflows/consoleProxy/consoleService.ts';
 import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import type { Logger } from '../../src/base/logger.ts';

@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import type { GuestConfigValues } from '../../src/contract/intent/options/guestOptions.ts';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { readGuestState } from '../../src/aggregator/changes/probe/guestState.ts';
+import { readGuestState } from '../../src/aggregator/changes/facts/cluster/guestState.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import { type PlanReply, planReplySchema } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';

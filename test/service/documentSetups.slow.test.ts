@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { resolveNames } from '../../src/aggregator/changes/documents/resolveNames.ts';
-import { ClusterProbe } from '../../src/aggregator/changes/probe/clusterProbe.ts';
+import { ClusterProbe } from '../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { resolveNames } from '../../src/aggregator/changes/workflows/documents/resolveNames.ts';
 import type { IntentDiff } from '../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../src/http/httpFailure.ts';
 import { redactedConfig } from '../../src/pve/guestDetail.ts';

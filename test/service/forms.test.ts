@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
-import { guestStepMessages } from '../../src/aggregator/changes/operations/guestStepMessages.ts';
-import { harmfulValueMessages } from '../../src/aggregator/changes/plan/harmfulValueMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
+import { harmfulValueMessages } from '../../src/aggregator/changes/checks/documentEntries/harmfulValueMessages.ts';
+import { guestStepMessages } from '../../src/aggregator/changes/workflows/operations/guestStepMessages.ts';
 import type { GuestPayload } from '../../src/contract/intent/guestPayload.ts';
 import { parseRemovalDate, removalDateIn } from '../../src/domain/snapshots/removalDate.ts';
 import { formMessages } from '../../src/ui/forms/formMessages.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { doubtMessages } from '../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
-import { backupGroupMessages } from '../../src/aggregator/changes/space/backupGroupMessages.ts';
+import { doubtMessages } from '../../src/aggregator/changes/checks/guards/volumes/spaceScanMessages.ts';
+import { backupGroupMessages } from '../../src/aggregator/changes/checks/space/backupGroupMessages.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { operatorMessages } from '../../src/cli/operator/operatorMessages.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';

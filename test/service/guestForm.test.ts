@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
 import { editMessages } from '../../src/ui/drafts/editMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { otherSettings } from '../../src/aggregator/changes/guest/otherSettings.ts';
+import { otherSettings } from '../../src/aggregator/changes/checks/settings/otherSettings.ts';
 import { fieldsOfOption } from '../../src/contract/intent/options/entryFields.ts';
 import {
   type GuestConfigValues,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
 import {
   creationSourcesSchema,
   guestSettingsSchema,

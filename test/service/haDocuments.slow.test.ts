@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { haEffectMessages } from '../../src/aggregator/changes/consequences/haEffectMessages.ts';
+import { haEffectMessages } from '../../src/aggregator/changes/checks/consequences/haEffectMessages.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { HaConsequence, PlanReply } from '../../src/contract/intent/plan.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { haStepMessages } from '../../src/aggregator/changes/operations/haStepMessages.ts';
+import { haStepMessages } from '../../src/aggregator/changes/workflows/operations/haStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';

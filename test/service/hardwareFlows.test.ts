@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
 import { redactUrls } from '../../src/base/redactUrls.ts';
 import type { GuestPayload } from '../../src/contract/intent/guestPayload.ts';
 import { reasonCodes } from '../../src/contract/intent/reasonCodes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
-import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { approvedActionMessages } from '../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
+import { applyResultMessages } from '../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { parse } from 'yaml';
-import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
-import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { preflightMessages } from '../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
+import { approvalRequestMessages } from '../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
 import { resolveConfig } from '../../src/aggregator/config/config.ts';
 import { parseConfig } from '../../src/aggregator/config/parseConfig.ts';
 import { checkCluster } from '../../src/cli/check/checkCluster.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import { guestStepMessages } from '../../src/aggregator/changes/operations/guestStepMessages.ts';
-import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
-import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { guestStepMessages } from '../../src/aggregator/changes/workflows/operations/guestStepMessages.ts';
+import { migrationCheckMessages } from '../../src/aggregator/changes/workflows/operations/migrationCheckMessages.ts';
+import { operationStepMessages } from '../../src/aggregator/changes/workflows/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import { guestDetailSchema } from '../../src/contract/model/guests/guestDetail.ts';
 import type { DispatchedOperation } from '../../src/contract/operate/compatOperationRoutes.ts';

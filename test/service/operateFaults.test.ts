@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import { migrationCheckMessages } from '../../src/aggregator/changes/operations/migrationCheckMessages.ts';
-import { operationStepMessages } from '../../src/aggregator/changes/operations/operationStepMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { migrationCheckMessages } from '../../src/aggregator/changes/workflows/operations/migrationCheckMessages.ts';
+import { operationStepMessages } from '../../src/aggregator/changes/workflows/operations/operationStepMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import { guestOperationMessages } from '../../src/contract/operate/guest/guestOperationMessages.ts';
 import { preconditionMessages } from '../../src/contract/operate/optionValidationMessages.ts';

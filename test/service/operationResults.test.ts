@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/facts/changeServiceMessages.ts';
 import type { IntentRun, RunItem } from '../../src/contract/intent/run.ts';
 import type { StepCheck } from '../../src/contract/operate/operationRoutes.ts';
 import { optionChoicesSchema } from '../../src/contract/operate/optionChoices.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { applyResultMessages } from '../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
 import type { PlanReply } from '../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../src/contract/intent/settings.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { effectMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
+import { effectMessages } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
 import { countDialogLines, dialogLines, maxDialogLines } from '../../src/ui/preview/previewText.ts';

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import type * as z from 'zod';
-import { effectMessages, lossMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
-import { planFindingMessages } from '../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import {
+  effectMessages,
+  lossMessages,
+} from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
 import { type Finding, findingKey } from '../../src/contract/finding.ts';
 import { requestComparisonSchema, requestPreviewSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { planReplySchema } from '../../src/contract/intent/plan.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
+import { guestRecoveryMessages } from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import { hasCopySettings } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import type { GuestCoverage } from '../../src/contract/model/storage/backupCoverage.ts';
 import type { DataLoss } from '../../src/contract/model/storage/dataLoss.ts';

@@ -6,7 +6,7 @@ import { parse, stringify } from 'yaml';
 import {
   doubtLabels,
   guestRecoveryMessages,
-} from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
+} from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { recoveryRoutes } from '../../src/contract/operate/recoveryRoutes.ts';

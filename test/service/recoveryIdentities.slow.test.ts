@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   doubtLabels,
   guestRecoveryMessages,
-} from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
+} from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import type { RecoveryPlan } from '../../src/contract/operate/recovery.ts';
 import type { PveParams } from '../../src/pve/pveClient.ts';
 import { storeBackup } from '../../src/simulator/world/backups.ts';

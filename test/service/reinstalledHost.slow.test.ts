@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestRecoveryMessages } from '../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
+import { guestRecoveryMessages } from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import type { AccessLevel } from '../../src/contract/config/accessLevels.ts';
 import { setupBlock } from '../../src/contract/config/pveumCommands.ts';
 import { reinstall } from '../../src/simulator/world/disasters.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { identityFieldOf } from '../../src/aggregator/changes/guest/entryIdentity.ts';
-import { readGuestState } from '../../src/aggregator/changes/probe/guestState.ts';
-import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
+import { identityFieldOf } from '../../src/aggregator/changes/checks/settings/entryIdentity.ts';
+import { followTask } from '../../src/aggregator/changes/execution/tasks/followTask.ts';
+import { readGuestState } from '../../src/aggregator/changes/facts/cluster/guestState.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { parseDisk, sizeGibOf, volumesOf } from '../../src/base/guestDisk.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { parseSentRecord } from '../../src/aggregator/changes/runs/sentRecord.ts';
+import { parseSentRecord } from '../../src/aggregator/changes/execution/runs/sentRecord.ts';
 import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { eventually } from './harness.ts';

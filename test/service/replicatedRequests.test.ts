@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { consequenceMessages } from '../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { consequenceMessages } from '../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
+import { approvedActionMessages } from '../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { documentToDiffs, intentDocumentSchema } from '../../src/contract/intent/intentDocument.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { overwriteMessages } from '../../src/aggregator/changes/approvals/actions/overwriteMessages.ts';
-import { pendingTag } from '../../src/aggregator/changes/guest/tags.ts';
-import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
+import { restoreMessages } from '../../src/aggregator/changes/checks/restore/restoreMessages.ts';
+import { pendingTag } from '../../src/aggregator/changes/execution/guestCalls/tags.ts';
+import { overwriteMessages } from '../../src/aggregator/changes/workflows/approvals/actions/overwriteMessages.ts';
 import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';
 import { backupListSchema, restorePreviewSchema } from '../../src/contract/operate/restore.ts';

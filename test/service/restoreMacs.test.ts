@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { restoreMessages } from '../../src/aggregator/changes/restore/restoreMessages.ts';
+import { restoreMessages } from '../../src/aggregator/changes/checks/restore/restoreMessages.ts';
 import { runSchema } from '../../src/contract/intent/run.ts';
 import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { approvalRequestMessages } from '../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import { guestDataMessages } from '../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
-import { preflightMessages } from '../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { preflightMessages } from '../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
+import { guestDataMessages } from '../../src/aggregator/changes/checks/guards/guestData/guestDataMessages.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { approvedActionMessages } from '../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
 import type { ApprovalRequest } from '../../src/contract/intent/approvalRequest.ts';
 import { approvalRequestSchema, requestComparisonSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { stopGuest } from '../../src/simulator/world/guestJobs.ts';

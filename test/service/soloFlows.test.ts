@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { lossMessages } from '../../src/aggregator/changes/findings/findingMessages.ts';
-import { guestDataMessages } from '../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
+import { lossMessages } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
+import { guestDataMessages } from '../../src/aggregator/changes/checks/guards/guestData/guestDataMessages.ts';
 import { operatorPrivileges } from '../../src/contract/config/accessLevels.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { requestReviewMessages } from '../../src/ui/approvals/requestReviewMessages.ts';

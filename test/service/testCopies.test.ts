@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { selectForChannel } from '../../src/aggregator/alarms/notifications/noticeKinds.ts';
-import { exportDocument } from '../../src/aggregator/changes/documents/exportDocument.ts';
-import { listNotices } from '../../src/aggregator/changes/notices/listNotices.ts';
-import { testRestoreMessages } from '../../src/aggregator/changes/restore/testRestoreMessages.ts';
+import { testRestoreMessages } from '../../src/aggregator/changes/checks/restore/testRestoreMessages.ts';
+import { exportDocument } from '../../src/aggregator/changes/workflows/documents/exportDocument.ts';
+import { listNotices } from '../../src/aggregator/changes/workflows/notices/listNotices.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { testRestoreMessages as messages } from '../../src/aggregator/changes/restore/testRestoreMessages.ts';
+import { testRestoreMessages as messages } from '../../src/aggregator/changes/checks/restore/testRestoreMessages.ts';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import type { RunItem } from '../../src/contract/intent/run.ts';

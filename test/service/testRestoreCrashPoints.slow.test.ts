@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { leaseMs } from '../../src/aggregator/changes/runs/runLease.ts';
+import { leaseMs } from '../../src/aggregator/changes/execution/runs/runLease.ts';
 import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { removeGuest } from '../../src/simulator/world/guestLifecycle.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createHash, randomUUID } from 'node:crypto';
-import { sendChange } from '../../src/aggregator/changes/guest/sendChange.ts';
-import { sendDelete } from '../../src/aggregator/changes/operations/sendDelete.ts';
-import { sendOperationCall } from '../../src/aggregator/changes/operations/sendOperationCall.ts';
+import { sendChange } from '../../src/aggregator/changes/execution/guestCalls/sendChange.ts';
+import { sendDelete } from '../../src/aggregator/changes/workflows/operations/sendDelete.ts';
+import { sendOperationCall } from '../../src/aggregator/changes/workflows/operations/sendOperationCall.ts';
 import { groupBy } from '../../src/base/groupBy.ts';
 import { findingRanks } from '../../src/contract/finding.ts';
 import { allRequestActions } from '../../src/contract/intent/approvalRequest.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { sql } from 'kysely';
-import { removeExpiredRuns } from '../../src/aggregator/changes/runs/runRetention.ts';
+import { removeExpiredRuns } from '../../src/aggregator/changes/execution/runs/runRetention.ts';
 import type { RunItemRecord, RunRecord } from '../../src/aggregator/store/repositories/runRepository.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { firstStep, request } from './support/approvalRequestRecords.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findPostgres } from '../../scripts/lib/postgres.mjs';
-import { rollingMessages } from '../../src/aggregator/changes/rolling/rollingMessages.ts';
+import { rollingMessages } from '../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { serviceKey } from '../service/harness.ts';
 import { startTwoClusters, type TwoClusterService } from '../service/twoClusterHarness.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { queuedItem } from '../../src/aggregator/changes/runs/queuedItem.ts';
-import { progressEvent } from '../../src/aggregator/changes/runs/runView.ts';
+import { queuedItem } from '../../src/aggregator/changes/execution/runs/queuedItem.ts';
+import { progressEvent } from '../../src/aggregator/changes/execution/runs/runView.ts';
 import { firstStep, request } from './support/approvalRequestRecords.ts';
 import { emptyResumeColumns } from './support/emptyResumeColumns.ts';
 import { describeOnEngines } from './support/engines.ts';

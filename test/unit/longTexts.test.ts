@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { changeServiceMessages } from '../../src/aggregator/changes/changeServiceMessages.ts';
-import type { ClusterApi } from '../../src/aggregator/changes/clusterAccess.ts';
-import { formatProxmoxError } from '../../src/aggregator/changes/operations/proxmoxErrorText.ts';
-import { linkedClones } from '../../src/aggregator/changes/probe/linkedClones.ts';
-import { followTask } from '../../src/aggregator/changes/tasks/followTask.ts';
+import { followTask } from '../../src/aggregator/changes/execution/tasks/followTask.ts';
+import { changeServiceMessages } from '../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { linkedClones } from '../../src/aggregator/changes/facts/cluster/linkedClones.ts';
+import type { ClusterApi } from '../../src/aggregator/changes/facts/clusterAccess.ts';
+import { formatProxmoxError } from '../../src/aggregator/changes/workflows/operations/proxmoxErrorText.ts';
 import { redactText } from '../../src/base/redact.ts';
 import { isPveTokenId, parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { parseLocalResources } from '../../src/pve/localResources.ts';

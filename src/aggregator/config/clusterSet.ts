@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { Clock } from '../../base/clock.ts';
-import type { ClusterApi, IntentCluster } from '../changes/clusterAccess.ts';
-import { readLocalMacAddresses } from '../changes/guards/ownGuest.ts';
-import { BackedUpVmids } from '../changes/probe/backedUpVmids.ts';
+import { readLocalMacAddresses } from '../changes/checks/guards/ownGuest.ts';
+import { BackedUpVmids } from '../changes/facts/cluster/backedUpVmids.ts';
+import type { ClusterApi, IntentCluster } from '../changes/facts/clusterAccess.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import type { MutableFleetCollector } from '../collect/fleetCollector.ts';
 import type { ResolvedCluster, ResolvedConfig } from './config.ts';

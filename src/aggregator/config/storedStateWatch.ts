@@ -3,7 +3,7 @@ import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { AlarmFeed } from '../alarms/engine/alarmFeed.ts';
-import { isOrphaned } from '../changes/rolling/orphanedRuns.ts';
+import { isOrphaned } from '../changes/workflows/rolling/orphanedRuns.ts';
 import type { Store } from '../store/store.ts';
 import type { ClusterSet } from './clusterSet.ts';
 import { apiKeyAlarms } from './expiryAlarms.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { OrphanedVm } from '../../netbox/reconcile/plan.ts';
-import { isVmidFree } from '../changes/probe/vmidAvailability.ts';
+import { isVmidFree } from '../changes/facts/cluster/vmidAvailability.ts';
 import type { ClusterApiClient } from '../collect/clusterApiClient.ts';
 
 /** Verifies that the guests of orphaned NetBox VMs no longer exist, before the VMs are marked or deleted. */

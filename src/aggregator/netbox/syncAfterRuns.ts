@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { IntentService } from '../changes/intentService.ts';
+import type { IntentService } from '../changes/workflows/intentService.ts';
 import type { RunWithItems } from '../store/repositories/runRepository.ts';
 import type { NetBoxSyncService } from './netboxSyncService.ts';
 

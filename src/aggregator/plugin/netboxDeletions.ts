@@ -1,13 +1,13 @@
 import { joinSentences } from '../../base/text.ts';
 import type { ConfirmedTarget, RequestExecution } from '../../contract/intent/approvalRequest.ts';
 import { keyActorOf } from '../../contract/intent/delegatedActor.ts';
-import { decidePermission } from '../changes/approvals/approvalRules.ts';
-import { isPersonalKey, isTrustedNetBox } from '../changes/approvals/keyTrust.ts';
-import { mayBeRequester, netboxApproverName } from '../changes/approvals/requester.ts';
-import { requireTarget } from '../changes/approvals/requestGuards.ts';
-import { ChangeRejectedError } from '../changes/changeRejectedError.ts';
-import { type IntentActor, onBehalfOf } from '../changes/intentActor.ts';
-import type { IntentService } from '../changes/intentService.ts';
+import { ChangeRejectedError } from '../changes/facts/changeRejectedError.ts';
+import { type IntentActor, onBehalfOf } from '../changes/facts/intentActor.ts';
+import { decidePermission } from '../changes/workflows/approvals/approvalRules.ts';
+import { isPersonalKey, isTrustedNetBox } from '../changes/workflows/approvals/keyTrust.ts';
+import { mayBeRequester, netboxApproverName } from '../changes/workflows/approvals/requester.ts';
+import { requireTarget } from '../changes/workflows/approvals/requestGuards.ts';
+import type { IntentService } from '../changes/workflows/intentService.ts';
 import type { ResolvedDeletion } from './changes/guestResolver.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 

@@ -4,7 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isRecord } from '../../base/parseJson.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
-import type { IntentService } from '../changes/intentService.ts';
+import type { IntentService } from '../changes/workflows/intentService.ts';
 import type { FleetCollector } from '../collect/collector.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
 import type { ClusterSet } from '../config/clusterSet.ts';

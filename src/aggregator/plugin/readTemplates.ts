@@ -2,9 +2,9 @@ import { forEachBounded } from '../../base/forEachBounded.ts';
 import { parseDisks, sizeGibOf } from '../../base/guestDisk.ts';
 import type { PluginContainerTemplate, PluginVmTemplate } from '../../contract/plugin/pluginPageRoutes.ts';
 import { pveApi } from '../../pve/api/pveApi.ts';
-import type { ClusterApi } from '../changes/clusterAccess.ts';
-import { displayValue } from '../changes/guest/guestChanges.ts';
-import { ClusterProbe } from '../changes/probe/clusterProbe.ts';
+import { displayValue } from '../changes/checks/settings/guestChanges.ts';
+import { ClusterProbe } from '../changes/facts/cluster/clusterProbe.ts';
+import type { ClusterApi } from '../changes/facts/clusterAccess.ts';
 
 /** Reads the templates for the NetBox plugin's _Templates_ tab. Both functions reject with `HttpFailure`. */
 

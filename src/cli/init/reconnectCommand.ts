@@ -1,4 +1,4 @@
-import { storageCommands } from '../../aggregator/changes/recovery/storageCommands.ts';
+import { storageCommands } from '../../aggregator/changes/workflows/recovery/storageCommands.ts';
 import { readClusterAddresses } from '../../aggregator/collect/endpoints/clusterAddresses.ts';
 import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import { systemClock } from '../../base/clock.ts';

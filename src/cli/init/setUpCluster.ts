@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { isIPv6 } from 'node:net';
 import path from 'node:path';
-import { findUnmetPrivileges } from '../../aggregator/changes/access/tokenPrivileges.ts';
+import { findUnmetPrivileges } from '../../aggregator/changes/facts/access/tokenPrivileges.ts';
 import { readClusterAddresses } from '../../aggregator/collect/endpoints/clusterAddresses.ts';
 import type { ResolvedEndpoint } from '../../aggregator/config/config.ts';
 import { systemClock } from '../../base/clock.ts';

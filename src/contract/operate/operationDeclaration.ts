@@ -37,7 +37,7 @@ export interface Preconditions {
 
 /**
  * Declares an operation. Its request schema, prompts, buttons, `proxbox` command and remedy are derived from this. Checks that
- * need the live cluster are in `aggregator/changes/operations`. The extension loads the declarations at activation, so they
+ * need the live cluster are in `aggregator/changes/workflows/operations`. The extension loads the declarations at activation, so they
  * must not import zod.
  */
 export interface OperationDeclaration<Declarations extends OptionDeclarations = OptionDeclarations> {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { returnSteps } from '../../../src/aggregator/changes/operations/returnSteps.ts';
+import { returnSteps } from '../../../src/aggregator/changes/workflows/operations/returnSteps.ts';
 import { runListSchema } from '../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../src/contract/operate/drain.ts';
 import { drainSteps } from '../../../src/ui/operations/drainText.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { volumeUseMessages } from '../../../src/aggregator/changes/preflight/volumeUseMessages.ts';
+import { volumeUseMessages } from '../../../src/aggregator/changes/checks/feasibility/volumeUseMessages.ts';
 import { guestLabel } from '../../../src/contract/guestName.ts';
 import { approvalRequestSchema, volumeInUse } from '../../../src/contract/intent/approvalRequest.ts';
 import { messagePattern } from '../../support/messagePattern.ts';

@@ -1,5 +1,5 @@
-import { queuedOperation } from '../../../src/aggregator/changes/operations/queueOperations.ts';
-import { planEvent } from '../../../src/aggregator/changes/runs/runView.ts';
+import { planEvent } from '../../../src/aggregator/changes/execution/runs/runView.ts';
+import { queuedOperation } from '../../../src/aggregator/changes/workflows/operations/queueOperations.ts';
 import { dayMs } from '../../../src/base/units.ts';
 import type { ApprovalRequest } from '../../../src/contract/intent/approvalRequest.ts';
 import type { JobChange, RetentionPreview } from '../../../src/contract/intent/jobChange.ts';

@@ -2,7 +2,7 @@ import { AlarmEngine } from '../../../src/aggregator/alarms/engine/alarmEngine.t
 import { createFleetPolling } from '../../../src/aggregator/alarms/notifications/fleetPolling.ts';
 import type { Notice } from '../../../src/aggregator/alarms/notifications/noticeKinds.ts';
 import { NotificationService } from '../../../src/aggregator/alarms/notifications/notificationService.ts';
-import type { IntentCluster } from '../../../src/aggregator/changes/clusterAccess.ts';
+import type { IntentCluster } from '../../../src/aggregator/changes/facts/clusterAccess.ts';
 import { PveClusterReader } from '../../../src/aggregator/collect/endpoints/clusterReader.ts';
 import { EndpointSet } from '../../../src/aggregator/collect/endpoints/endpointSet.ts';
 import {

@@ -6,7 +6,7 @@ import type { ClusterObject } from '../../../src/aggregator/alarms/notifications
 import {
   approvalNotice,
   type PendingApprovalRequest,
-} from '../../../src/aggregator/changes/notices/approvalNotice.ts';
+} from '../../../src/aggregator/changes/workflows/notices/approvalNotice.ts';
 import type { OutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { deepEqual } from '../../../src/base/deepEqual.ts';

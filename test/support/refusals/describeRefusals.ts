@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guardMessages } from '../../../src/aggregator/changes/guards/guardMessages.ts';
+import { guardMessages } from '../../../src/aggregator/changes/checks/guards/guardMessages.ts';
 import { enableWrites } from '../alarmLifecycle/contradictions.ts';
 import { perform, type Step } from '../alarmLifecycle/scenario.ts';
 import { jumpMs } from '../alarmLifecycle/site.ts';

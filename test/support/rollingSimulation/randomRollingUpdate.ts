@@ -1,5 +1,5 @@
-import { ChangeRejectedError } from '../../../src/aggregator/changes/changeRejectedError.ts';
-import { gateMessages } from '../../../src/aggregator/changes/rolling/rollingMessages.ts';
+import { ChangeRejectedError } from '../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import { gateMessages } from '../../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import type { RollingUpdate } from '../../../src/contract/rolling/rollingUpdate.ts';
 import { limitedPermissions } from '../../../src/simulator/limitedToken.ts';
 import { WorldCommandError } from '../../../src/simulator/world/behavior.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { IntentCluster } from '../../../src/aggregator/changes/clusterAccess.ts';
-import { IntentService } from '../../../src/aggregator/changes/intentService.ts';
-import { readWorkInProgress } from '../../../src/aggregator/changes/rolling/workInProgress.ts';
-import { toWireRun } from '../../../src/aggregator/changes/runs/runView.ts';
+import { toWireRun } from '../../../src/aggregator/changes/execution/runs/runView.ts';
+import type { IntentCluster } from '../../../src/aggregator/changes/facts/clusterAccess.ts';
+import { IntentService } from '../../../src/aggregator/changes/workflows/intentService.ts';
+import { readWorkInProgress } from '../../../src/aggregator/changes/workflows/rolling/workInProgress.ts';
 import type { RunItem } from '../../../src/contract/intent/run.ts';
 import type { OperationStep, StepCheck } from '../../../src/contract/operate/operationRoutes.ts';
 import { actorNamed, settingsWith } from '../../unit/aggregator/changes/fakeCluster.ts';

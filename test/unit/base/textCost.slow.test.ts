@@ -1,4 +1,4 @@
-import { inspectUserData } from '../../../src/aggregator/changes/guest/cloudInit.ts';
+import { inspectUserData } from '../../../src/aggregator/changes/checks/settings/cloudInit.ts';
 import { scrub, scrubText } from '../../../src/aggregator/store/audit/scrub.ts';
 import { redactText } from '../../../src/base/redact.ts';
 import { htmlTitle } from '../../../src/http/html.ts';

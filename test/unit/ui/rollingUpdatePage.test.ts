@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { gateMessages, previewMessages } from '../../../src/aggregator/changes/rolling/rollingMessages.ts';
+import {
+  gateMessages,
+  previewMessages,
+} from '../../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import { formatDuration } from '../../../src/base/format.ts';
 import { ServerRejectionError } from '../../../src/client/apiCaller.ts';
 import { rollingLabelMessages as labels } from '../../../src/domain/text/rollingLabelMessages.ts';

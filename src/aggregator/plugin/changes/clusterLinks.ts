@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   httpStatusOf,

@@ -4,10 +4,15 @@ import { guestLabel } from '../../../contract/guestName.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
-import type { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import { changeServiceMessages } from '../../changes/changeServiceMessages.ts';
-import { type CheckResult, findingsIn, toReleased, warning } from '../../changes/findings/checkResult.ts';
-import { mostSevere } from '../../changes/preflight/findings.ts';
+import { mostSevere } from '../../changes/checks/feasibility/findings.ts';
+import {
+  type CheckResult,
+  findingsIn,
+  toReleased,
+  warning,
+} from '../../changes/checks/findings/checkResult.ts';
+import type { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import { changeServiceMessages } from '../../changes/facts/changeServiceMessages.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { getDiffName, getDiffVmid } from './matchVm.ts';
 

@@ -4,10 +4,10 @@ import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.t
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { defaultGuestName, matchesGuestName } from '../../../netbox/nameResolver.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import type { ClusterFacts } from '../../changes/probe/clusterFacts.ts';
-import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import type { ClusterFacts } from '../../changes/facts/cluster/clusterFacts.ts';
+import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
+import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import { RegistrationError } from '../registrationError.ts';

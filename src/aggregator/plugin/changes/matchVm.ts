@@ -1,6 +1,6 @@
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { splitNotes } from '../../../netbox/desired/notes.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
 

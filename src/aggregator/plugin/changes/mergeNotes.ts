@@ -7,7 +7,7 @@ import {
   splitNotes,
 } from '../../../netbox/desired/notes.ts';
 import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
-import { type CheckResult, warning } from '../../changes/findings/checkResult.ts';
+import { type CheckResult, warning } from '../../changes/checks/findings/checkResult.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 
 /** Applies a NetBox description to a guest's notes without losing text that was written in Proxmox. */

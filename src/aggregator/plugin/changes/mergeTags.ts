@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { isSyncTag } from '../../../netbox/desired/sharedObjects.ts';
 import { slugOf } from '../../../netbox/slug.ts';
-import { parseTags, pendingTag } from '../../changes/guest/tags.ts';
-import { proxmoxTag } from '../../changes/normalizeNetBoxDiff.ts';
+import { proxmoxTag } from '../../changes/checks/settings/normalizeNetBoxDiff.ts';
+import { parseTags, pendingTag } from '../../changes/execution/guestCalls/tags.ts';
 import { listRows, nullIfUnavailable } from '../../netbox/read/listRows.ts';
 import type { ChangeSource } from './guestResolver.ts';
 import { ownershipOfVm } from './netboxVms.ts';

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
-import { isVmidFree } from '../../changes/probe/vmidAvailability.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
+import { isVmidFree } from '../../changes/facts/cluster/vmidAvailability.ts';
+import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { listRows, nullIfUnavailable, relationId } from '../../netbox/read/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';

@@ -8,11 +8,11 @@ import {
 } from '../../../contract/operate/compatOperationRoutes.ts';
 import { type GuestOperation, guestOperations } from '../../../contract/operate/guest/guestOperations.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import type { IntentService } from '../../changes/intentService.ts';
-import { readGuestSubject } from '../../changes/operations/guestSubject.ts';
-import { requireRunPermissions } from '../../changes/runPermissions.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
+import { readGuestSubject } from '../../changes/workflows/operations/guestSubject.ts';
+import { requireRunPermissions } from '../../changes/workflows/runPermissions.ts';
 import type { RunItemRecord, RunWithItems } from '../../store/repositories/runRepository.ts';
 import type { ActorOf } from '../access/requestActor.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';

@@ -6,9 +6,9 @@ import type {
 } from '../../../contract/intent/approvalRequest.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import { pluginRoutes } from '../../../contract/plugin/pluginRoutes.ts';
-import { toWireApprovalRequest } from '../../changes/approvals/approvalRequestView.ts';
-import type { IntentActor } from '../../changes/intentActor.ts';
-import { listReclaimable } from '../../changes/space/listReclaimable.ts';
+import { listReclaimable } from '../../changes/checks/space/listReclaimable.ts';
+import type { IntentActor } from '../../changes/facts/intentActor.ts';
+import { toWireApprovalRequest } from '../../changes/workflows/approvals/approvalRequestView.ts';
 import type { AnyRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import {

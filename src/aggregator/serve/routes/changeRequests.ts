@@ -1,9 +1,9 @@
 import type { FastifyRequest } from 'fastify';
 import type { RemedyAttempts } from '../../alarms/engine/remedyAttempts.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import type { IntentActor } from '../../changes/intentActor.ts';
-import type { IntentService } from '../../changes/intentService.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
+import type { IntentActor } from '../../changes/facts/intentActor.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
 import { isPluginKey } from '../../identity/apiKeys.ts';
 import { requireRouteScope } from '../access/clusterScope.ts';
 import type { ActorOf } from '../access/requestActor.ts';

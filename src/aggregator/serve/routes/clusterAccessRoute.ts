@@ -1,8 +1,8 @@
 import { accessRoutes } from '../../../contract/access/accessRoutes.ts';
 import { featureNames } from '../../../contract/config/accessLevels.ts';
-import { type AccessFacts, checkAccess, readTokenFacts } from '../../changes/access/checkAccess.ts';
-import type { IntentService } from '../../changes/intentService.ts';
-import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
+import { type AccessFacts, checkAccess, readTokenFacts } from '../../changes/facts/access/checkAccess.ts';
+import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
 import { authorize } from '../../identity/authorize.ts';
 import type { Store } from '../../store/store.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';

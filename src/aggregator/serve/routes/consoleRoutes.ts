@@ -1,6 +1,6 @@
 import { consoleRoutes } from '../../../contract/consoles.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { ConsoleService } from '../../changes/consoleProxy/consoleService.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import type { ConsoleService } from '../../changes/workflows/consoleProxy/consoleService.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import type { ConsoleSockets } from '../consoleSockets.ts';
 import { ReplyError } from '../replyError.ts';

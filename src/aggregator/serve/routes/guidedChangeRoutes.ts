@@ -1,20 +1,20 @@
 import type { FastifyRequest } from 'fastify';
 import { guidedChangeRoutes } from '../../../contract/intent/guidedChanges.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import type { ClusterApi } from '../../changes/clusterAccess.ts';
-import { clusterUnreadable } from '../../changes/clusterUnreadable.ts';
-import { exportDocument } from '../../changes/documents/exportDocument.ts';
-import { listCreationSources } from '../../changes/guided/creationSources.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
+import type { ClusterApi } from '../../changes/facts/clusterAccess.ts';
+import { clusterUnreadable } from '../../changes/facts/clusterUnreadable.ts';
+import { exportDocument } from '../../changes/workflows/documents/exportDocument.ts';
+import { listCreationSources } from '../../changes/workflows/documents/forms/creationSources.ts';
 import {
   checkToken,
   readGuestSettings,
   readNodeResources,
   readTemplateCatalog,
-} from '../../changes/guided/guidedQueries.ts';
-import { suggestPlacement } from '../../changes/guided/suggestPlacement.ts';
-import type { IntentService } from '../../changes/intentService.ts';
-import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
+} from '../../changes/workflows/documents/forms/guidedQueries.ts';
+import { suggestPlacement } from '../../changes/workflows/documents/forms/suggestPlacement.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
 import { authorize } from '../../identity/authorize.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { resolveCluster, toReplyError } from './changeRequests.ts';

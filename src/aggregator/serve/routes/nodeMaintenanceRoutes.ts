@@ -16,18 +16,18 @@ import { reportedStopWarnings } from '../../../ha/localResources/stopWarning.ts'
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
-import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import { guardDepartures, guardReturns } from '../../changes/guards/replicas/haMoves.ts';
-import type { IntentService } from '../../changes/intentService.ts';
-import { mapReadErrors } from '../../changes/operations/operationService.ts';
+import { nodeStopWarnings } from '../../changes/checks/feasibility/stopWarnings.ts';
+import { guardDepartures, guardReturns } from '../../changes/checks/guards/replicas/haMoves.ts';
+import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
+import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
+import { mapReadErrors } from '../../changes/workflows/operations/operationService.ts';
 import {
   guestListLagSeconds,
   type PolledGuests,
   readRecentRuns,
   returnSteps,
-} from '../../changes/operations/returnSteps.ts';
-import { nodeStopWarnings } from '../../changes/preflight/stopWarnings.ts';
-import { ClusterProbe } from '../../changes/probe/clusterProbe.ts';
+} from '../../changes/workflows/operations/returnSteps.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError, unknownCluster } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import type { RecoveryChoices } from '../../../contract/operate/recovery.ts';
 import { recoveryRoutes } from '../../../contract/operate/recoveryRoutes.ts';
-import type { RecoveryService } from '../../changes/recovery/recoveryService.ts';
-import { toWireRun } from '../../changes/runs/runView.ts';
+import { toWireRun } from '../../changes/execution/runs/runView.ts';
+import type { RecoveryService } from '../../changes/workflows/recovery/recoveryService.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { type ChangeRoutesOptions, createClusterResolver, translateErrors } from './changeRequests.ts';
 import { identityOf } from './identityRoutes.ts';

@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { replicationOf } from '../../../contract/model/replicationOf.ts';
 import { chooseRecovery } from '../../../domain/effective/chooseRecovery.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
-import type { RecoverySources } from '../../changes/recovery/recoverySources.ts';
+import type { RecoverySources } from '../../changes/workflows/recovery/recoverySources.ts';
 import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { FleetAddressIndex } from '../../collect/details/fleetAddressIndex.ts';

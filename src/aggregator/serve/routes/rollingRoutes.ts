@@ -1,10 +1,10 @@
 import type { FastifyRequest } from 'fastify';
 import { rollingRoutes } from '../../../contract/rolling/rollingRoutes.ts';
-import type { IntentService } from '../../changes/intentService.ts';
-import type { RollingControl } from '../../changes/rolling/rollingControl.ts';
-import { RollingExecutors } from '../../changes/rolling/rollingExecutors.ts';
-import type { RollingService } from '../../changes/rolling/rollingService.ts';
-import { toWireRollingUpdate } from '../../changes/rolling/rollingView.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
+import type { RollingControl } from '../../changes/workflows/rolling/rollingControl.ts';
+import { RollingExecutors } from '../../changes/workflows/rolling/rollingExecutors.ts';
+import type { RollingService } from '../../changes/workflows/rolling/rollingService.ts';
+import { toWireRollingUpdate } from '../../changes/workflows/rolling/rollingView.ts';
 import type { LeaseRepository } from '../../store/repositories/leaseRepository.ts';
 import type { RollingStore } from '../../store/repositories/rollingRepository.ts';
 import type { ActorOf } from '../access/requestActor.ts';

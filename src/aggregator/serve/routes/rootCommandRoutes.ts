@@ -1,12 +1,12 @@
 import type { Clock } from '../../../base/clock.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
 import type { RemedyAttempts } from '../../alarms/engine/remedyAttempts.ts';
-import type { IntentCluster } from '../../changes/clusterAccess.ts';
-import type { IntentService } from '../../changes/intentService.ts';
-import { listChoices } from '../../changes/operations/listChoices.ts';
-import { mapReadErrors } from '../../changes/operations/operationService.ts';
-import { asRoot, planRootCommand } from '../../changes/operations/rootCommand/planRootCommand.ts';
-import { selectCluster } from '../../changes/selectCluster.ts';
+import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
+import { selectCluster } from '../../changes/facts/selectCluster.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
+import { listChoices } from '../../changes/workflows/operations/listChoices.ts';
+import { mapReadErrors } from '../../changes/workflows/operations/operationService.ts';
+import { asRoot, planRootCommand } from '../../changes/workflows/operations/rootCommand/planRootCommand.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { resolveCluster, translateErrors } from './changeRequests.ts';
 

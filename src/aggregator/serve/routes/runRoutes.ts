@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
-import { ChangeRejectedError } from '../../changes/changeRejectedError.ts';
-import { requireRunPermissions } from '../../changes/runPermissions.ts';
-import { toWireRun } from '../../changes/runs/runView.ts';
+import { toWireRun } from '../../changes/execution/runs/runView.ts';
+import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
+import { requireRunPermissions } from '../../changes/workflows/runPermissions.ts';
 import { authorize } from '../../identity/authorize.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError } from '../replyError.ts';

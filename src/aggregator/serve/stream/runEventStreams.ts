@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
-import type { IntentService } from '../../changes/intentService.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
 import { retryFrame } from './frames.ts';
 import { watchRun } from './watchRun.ts';
 

@@ -1,6 +1,6 @@
 import { type Clock, systemClock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
-import type { IntentService } from '../../changes/intentService.ts';
+import type { IntentService } from '../../changes/workflows/intentService.ts';
 
 /** Watches a run for changes, including those made by other processes. */
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
-import { PlannedVmids } from '../../../../src/aggregator/changes/restore/plannedVmids.ts';
+import { PlannedVmids } from '../../../../src/aggregator/changes/checks/restore/plannedVmids.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import {

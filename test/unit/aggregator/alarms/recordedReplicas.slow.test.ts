@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { readMigrationQueries } from '../../../../src/aggregator/changes/operations/migrationQueries.ts';
-import { isRisk } from '../../../../src/aggregator/changes/operations/targetRanking.ts';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { readMigrationQueries } from '../../../../src/aggregator/changes/workflows/operations/migrationQueries.ts';
+import { isRisk } from '../../../../src/aggregator/changes/workflows/operations/targetRanking.ts';
 import { toClusterSnapshot } from '../../../../src/aggregator/collect/model/toClusterSnapshot.ts';
 import { checkPlacement } from '../../../../src/ha/localResources/checkPlacement.ts';
 import { LocalResourceChecker } from '../../../../src/ha/localResources/localResourceChecker.ts';

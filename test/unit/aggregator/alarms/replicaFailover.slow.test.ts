@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { destroyLxc } from '../../../../src/aggregator/changes/irreversible/destroyLxc.ts';
+import { destroyLxc } from '../../../../src/aggregator/changes/execution/irreversible/destroyLxc.ts';
 import { formatDayAndTime, formatUtc } from '../../../../src/base/formatTime.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetEvents } from '../../../../src/contract/model/fleetEvent.ts';

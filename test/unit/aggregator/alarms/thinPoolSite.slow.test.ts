@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
 import { enableWritesPhrase } from '../../../../src/contract/intent/settings.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
-import { serializeApprovedState } from '../../../../src/aggregator/changes/approvals/approvedState.ts';
-import { ActivityReader } from '../../../../src/aggregator/changes/approvals/guestActivity.ts';
-import { type LiveGuest, readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
+import { serializeApprovedState } from '../../../../src/aggregator/changes/workflows/approvals/approvedState.ts';
+import { ActivityReader } from '../../../../src/aggregator/changes/workflows/approvals/guestActivity.ts';
+import {
+  type LiveGuest,
+  readLiveGuest,
+} from '../../../../src/aggregator/changes/workflows/approvals/guestSnapshot.ts';
 import type { ApprovalRequestRecord } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { ApprovalHarness } from './approvalHarness.ts';

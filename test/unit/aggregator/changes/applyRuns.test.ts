@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { IntentService, planTtlMs } from '../../../../src/aggregator/changes/intentService.ts';
-import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import type { IntentSettings } from '../../../../src/aggregator/changes/facts/intentSettings.ts';
+import { applyResultMessages } from '../../../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
+import { IntentService, planTtlMs } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { AuditUnavailableError } from '../../../../src/aggregator/store/audit/auditUnavailableError.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';

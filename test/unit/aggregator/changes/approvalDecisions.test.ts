@@ -1,18 +1,21 @@
 import assert from 'node:assert/strict';
+import { serverActorSuffix } from '../../../../src/aggregator/changes/facts/intentActor.ts';
 import {
   canDecide,
   canReject,
   hasApproval,
-} from '../../../../src/aggregator/changes/approvals/approvalRules.ts';
-import { isTemporary } from '../../../../src/aggregator/changes/approvals/finalCheck.ts';
+} from '../../../../src/aggregator/changes/workflows/approvals/approvalRules.ts';
+import { isTemporary } from '../../../../src/aggregator/changes/workflows/approvals/finalCheck.ts';
 import {
   hasGenerationId,
   replacementReason,
-} from '../../../../src/aggregator/changes/approvals/guestReplacement.ts';
-import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
-import { isTrustedNetBox } from '../../../../src/aggregator/changes/approvals/keyTrust.ts';
-import { requireOneOf, requireTarget } from '../../../../src/aggregator/changes/approvals/requestGuards.ts';
-import { serverActorSuffix } from '../../../../src/aggregator/changes/intentActor.ts';
+} from '../../../../src/aggregator/changes/workflows/approvals/guestReplacement.ts';
+import { readLiveGuest } from '../../../../src/aggregator/changes/workflows/approvals/guestSnapshot.ts';
+import { isTrustedNetBox } from '../../../../src/aggregator/changes/workflows/approvals/keyTrust.ts';
+import {
+  requireOneOf,
+  requireTarget,
+} from '../../../../src/aggregator/changes/workflows/approvals/requestGuards.ts';
 import type { Person } from '../../../../src/aggregator/store/accounts/personRepository.ts';
 import type { ApprovalRequestRecord } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import type { RequestTarget } from '../../../../src/contract/intent/approvalRequest.ts';

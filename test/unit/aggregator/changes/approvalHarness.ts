@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
-import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import type { IntentSettings } from '../../../../src/aggregator/changes/facts/intentSettings.ts';
+import { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { isGuestRequest } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
-import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import type { IntentSettings } from '../../../../src/aggregator/changes/facts/intentSettings.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
+import { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   BackedUpVmids,
   readUnconfirmedVmids,
-} from '../../../../src/aggregator/changes/probe/backedUpVmids.ts';
+} from '../../../../src/aggregator/changes/facts/cluster/backedUpVmids.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 const withNas = (available: boolean) => ({

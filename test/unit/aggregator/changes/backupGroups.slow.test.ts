@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { doubtMessages } from '../../../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
-import { listReclaimable as listOnServer } from '../../../../src/aggregator/changes/space/listReclaimable.ts';
+import { doubtMessages } from '../../../../src/aggregator/changes/checks/guards/volumes/spaceScanMessages.ts';
+import { listReclaimable as listOnServer } from '../../../../src/aggregator/changes/checks/space/listReclaimable.ts';
 import { BackupInventory } from '../../../../src/aggregator/collect/backups/backupInventory.ts';
 import { storeBackup } from '../../../../src/simulator/world/backups.ts';
 import { reinstall } from '../../../../src/simulator/world/disasters.ts';

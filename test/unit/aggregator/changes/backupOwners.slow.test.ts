@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
-import { backupKeepReasons } from '../../../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
+import { backupKeepReasons } from '../../../../src/aggregator/changes/checks/guards/volumes/spaceScanMessages.ts';
 import { BackupInventory } from '../../../../src/aggregator/collect/backups/backupInventory.ts';
 import { attachBackups } from '../../../../src/simulator/world/disasters.ts';
 import {

@@ -4,7 +4,7 @@ import {
   deriveOutcome,
   type ObservedState,
   type ReportedResult,
-} from '../../../../src/aggregator/changes/changeResult.ts';
+} from '../../../../src/aggregator/changes/execution/changeResult.ts';
 
 describe('the outcome of a change', () => {
   const reportedResults: readonly ReportedResult[] = ['success', 'warnings', 'error', 'noReply'];

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { type AccessFacts, checkAccess } from '../../../../src/aggregator/changes/access/checkAccess.ts';
+import {
+  type AccessFacts,
+  checkAccess,
+} from '../../../../src/aggregator/changes/facts/access/checkAccess.ts';
 import { accessNeeds } from '../../../../src/contract/access/clusterAccess.ts';
 import {
   type AccessLevel,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { ApprovalHarness, destroyUpid, mira, target, tom } from './approvalHarness.ts';

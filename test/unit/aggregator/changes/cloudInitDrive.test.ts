@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
-import type { ClusterApi } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import { ForbiddenChangeError, sendChange } from '../../../../src/aggregator/changes/guest/sendChange.ts';
+import {
+  ForbiddenChangeError,
+  sendChange,
+} from '../../../../src/aggregator/changes/execution/guestCalls/sendChange.ts';
+import type { ClusterApi } from '../../../../src/aggregator/changes/facts/clusterAccess.ts';
 
 describe("the removal of a clone's cloud-init drive", () => {
   const own = 'nas:140/vm-140-cloudinit.qcow2,media=cdrom';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { guestChanges } from '../../../../src/aggregator/changes/guest/guestChanges.ts';
+import { guestChanges } from '../../../../src/aggregator/changes/checks/settings/guestChanges.ts';
 import type { CloudInitPayload } from '../../../../src/contract/intent/guestPayload.ts';
 
 describe('a cloud-init update', () => {

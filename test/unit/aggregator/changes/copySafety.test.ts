@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { connectedNics, startRefusal } from '../../../../src/aggregator/changes/restore/copySafety.ts';
-import { testRestoreMessages as messages } from '../../../../src/aggregator/changes/restore/testRestoreMessages.ts';
+import { connectedNics, startRefusal } from '../../../../src/aggregator/changes/checks/restore/copySafety.ts';
+import { testRestoreMessages as messages } from '../../../../src/aggregator/changes/checks/restore/testRestoreMessages.ts';
 
 describe('the safety of a test copy', () => {
   for (const [key, value] of [

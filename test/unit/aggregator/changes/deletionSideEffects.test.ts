@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { consequenceMessages } from '../../../../src/aggregator/changes/consequences/consequenceMessages.ts';
-import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { consequenceMessages } from '../../../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';

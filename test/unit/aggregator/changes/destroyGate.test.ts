@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { sendDelete } from '../../../../src/aggregator/changes/operations/sendDelete.ts';
-import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendOperationCall.ts';
+import { sendDelete } from '../../../../src/aggregator/changes/workflows/operations/sendDelete.ts';
+import { sendOperationCall } from '../../../../src/aggregator/changes/workflows/operations/sendOperationCall.ts';
 import { EndpointSet } from '../../../../src/aggregator/collect/endpoints/endpointSet.ts';
 import type { GuestOperationDeclaration } from '../../../../src/contract/operate/guest/guestOperationDeclaration.ts';
 import { guestOperations } from '../../../../src/contract/operate/guest/guestOperations.ts';
@@ -41,11 +41,11 @@ describe('the ability to destroy a guest', () => {
     assert.deepEqual(
       filesWith(destroySymbol).filter((file) => !forwardingFiles.includes(file)),
       [
-        'aggregator/changes/irreversible/deleteVolume.ts',
-        'aggregator/changes/irreversible/destroyLxc.ts',
-        'aggregator/changes/irreversible/destroyQemu.ts',
-        'aggregator/changes/irreversible/removeReplicationJob.ts',
-        'aggregator/changes/operations/sendDelete.ts',
+        'aggregator/changes/execution/irreversible/deleteVolume.ts',
+        'aggregator/changes/execution/irreversible/destroyLxc.ts',
+        'aggregator/changes/execution/irreversible/destroyQemu.ts',
+        'aggregator/changes/execution/irreversible/removeReplicationJob.ts',
+        'aggregator/changes/workflows/operations/sendDelete.ts',
       ],
     );
   });
@@ -147,9 +147,9 @@ describe('the ability to destroy a guest', () => {
     for (const file of forwardingFiles) assert.ok(filesWith(destroySymbol).includes(file), file);
     // Any other route to a destroy would have to name this type or the HTTP method.
     assert.deepEqual(filesWith(/\bPve(DeleteClient|Endpoint)\b/), [
-      'aggregator/changes/clusterAccess.ts',
-      'aggregator/changes/irreversible/destroyLxc.ts',
-      'aggregator/changes/irreversible/destroyQemu.ts',
+      'aggregator/changes/facts/clusterAccess.ts',
+      'aggregator/changes/execution/irreversible/destroyLxc.ts',
+      'aggregator/changes/execution/irreversible/destroyQemu.ts',
       'aggregator/collect/endpoints/endpointSet.ts',
       'aggregator/config/createReaders.ts',
       'pve/pveClient.ts',
@@ -176,47 +176,50 @@ describe('the ability to destroy a guest', () => {
         /\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite|JobChange)\b|\bdelete(Volume|DetachedDisk)\(|\bremoveReplicationJob\(/,
       ),
       [
-        'aggregator/changes/approvals/actions/destroyGuest.ts',
-        'aggregator/changes/approvals/actions/namedReplicas.ts',
-        'aggregator/changes/approvals/actions/overwriteGuest.ts',
-        'aggregator/changes/approvals/actions/removeReplica.ts',
-        'aggregator/changes/approvals/actions/rollBackGuest.ts',
-        'aggregator/changes/approvals/jobExecution.ts',
-        'aggregator/changes/approvals/volumeExecution.ts',
-        'aggregator/changes/irreversible/deleteVolume.ts',
-        'aggregator/changes/irreversible/destroyLxc.ts',
-        'aggregator/changes/irreversible/destroyQemu.ts',
-        'aggregator/changes/irreversible/removeReplicationJob.ts',
-        'aggregator/changes/irreversible/sendJobChange.ts',
-        'aggregator/changes/irreversible/sendOverwrite.ts',
-        'aggregator/changes/irreversible/sendRollback.ts',
+        'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/namedReplicas.ts',
+        'aggregator/changes/workflows/approvals/actions/overwriteGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/removeReplica.ts',
+        'aggregator/changes/workflows/approvals/actions/rollBackGuest.ts',
+        'aggregator/changes/workflows/approvals/jobExecution.ts',
+        'aggregator/changes/workflows/approvals/volumeExecution.ts',
+        'aggregator/changes/execution/irreversible/deleteVolume.ts',
+        'aggregator/changes/execution/irreversible/destroyLxc.ts',
+        'aggregator/changes/execution/irreversible/destroyQemu.ts',
+        'aggregator/changes/execution/irreversible/removeReplicationJob.ts',
+        'aggregator/changes/execution/irreversible/sendJobChange.ts',
+        'aggregator/changes/execution/irreversible/sendOverwrite.ts',
+        'aggregator/changes/execution/irreversible/sendRollback.ts',
       ],
     );
     assert.deepEqual(filesWith(/(?<!readonly )\bdeleteClient\b(?!:)/), [
-      'aggregator/changes/approvals/actions/destroyGuest.ts',
-      'aggregator/changes/approvals/volumeExecution.ts',
-      'aggregator/changes/irreversible/deleteVolume.ts',
-      'aggregator/changes/irreversible/destroyLxc.ts',
-      'aggregator/changes/irreversible/destroyQemu.ts',
-      'aggregator/changes/irreversible/removeReplicationJob.ts',
-      'aggregator/changes/operations/sendDelete.ts',
+      'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
+      'aggregator/changes/workflows/approvals/volumeExecution.ts',
+      'aggregator/changes/execution/irreversible/deleteVolume.ts',
+      'aggregator/changes/execution/irreversible/destroyLxc.ts',
+      'aggregator/changes/execution/irreversible/destroyQemu.ts',
+      'aggregator/changes/execution/irreversible/removeReplicationJob.ts',
+      'aggregator/changes/workflows/operations/sendDelete.ts',
     ]);
     assert.deepEqual(
       filesWith(/\b(destroyGuest|rollBackGuest|overwriteGuest)\b/, (file) => !file.startsWith('simulator/')),
       [
-        'aggregator/changes/approvals/actions/destroyGuest.ts',
-        'aggregator/changes/approvals/actions/guardedActions.ts',
-        'aggregator/changes/approvals/actions/overwriteGuest.ts',
-        'aggregator/changes/approvals/actions/rollBackGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/guardedActions.ts',
+        'aggregator/changes/workflows/approvals/actions/overwriteGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/rollBackGuest.ts',
       ],
     );
     assert.deepEqual(filesWith(/(?<!function )\b(guest|volume|job)Execution\(/), [
-      'aggregator/changes/approvals/requestExecutor.ts',
+      'aggregator/changes/workflows/approvals/requestExecutor.ts',
     ]);
     assert.deepEqual(
       filesWith(/\.\s*send\s*\(/, (file) => file.startsWith('aggregator/changes/')),
       // The relay sends the frames of a WebSocket.
-      ['aggregator/changes/approvals/guestExecution.ts', 'aggregator/changes/consoleProxy/consoleRelay.ts'],
+      [
+        'aggregator/changes/workflows/approvals/guestExecution.ts',
+        'aggregator/changes/workflows/consoleProxy/consoleRelay.ts',
+      ],
     );
   });
 
@@ -226,15 +229,15 @@ describe('the ability to destroy a guest', () => {
         /^aggregator\/(?!cli\.ts|serve\/stream\/)/.test(file),
       ),
       [
-        'aggregator/changes/guest/sendChange.ts',
-        'aggregator/changes/irreversible/deleteVolume.ts',
-        'aggregator/changes/irreversible/removeReplicationJob.ts',
-        'aggregator/changes/irreversible/sendJobChange.ts',
-        'aggregator/changes/irreversible/sendOverwrite.ts',
-        'aggregator/changes/irreversible/sendRollback.ts',
-        'aggregator/changes/operations/sendOperationCall.ts',
+        'aggregator/changes/execution/guestCalls/sendChange.ts',
+        'aggregator/changes/execution/irreversible/deleteVolume.ts',
+        'aggregator/changes/execution/irreversible/removeReplicationJob.ts',
+        'aggregator/changes/execution/irreversible/sendJobChange.ts',
+        'aggregator/changes/execution/irreversible/sendOverwrite.ts',
+        'aggregator/changes/execution/irreversible/sendRollback.ts',
+        'aggregator/changes/workflows/operations/sendOperationCall.ts',
         // It writes only the bytes of a file, into an open upload.
-        'aggregator/changes/uploads/uploadSession.ts',
+        'aggregator/changes/workflows/uploads/uploadSession.ts',
         'aggregator/collect/endpoints/endpointSet.ts',
         'aggregator/config/createReaders.ts',
       ],
@@ -246,7 +249,7 @@ describe('the ability to destroy a guest', () => {
     const setting = (names: string): string[] =>
       filesWith(new RegExp(`\\b(${names})\\b\\s*[:=]`), (file) => file.startsWith('aggregator/changes/'));
     assert.deepEqual(setting('skiplock|overruleShutdown'), []);
-    assert.deepEqual(setting('force'), ['aggregator/changes/irreversible/sendOverwrite.ts']);
-    assert.deepEqual(setting('archive'), ['aggregator/changes/restore/restoreCall.ts']);
+    assert.deepEqual(setting('force'), ['aggregator/changes/execution/irreversible/sendOverwrite.ts']);
+    assert.deepEqual(setting('archive'), ['aggregator/changes/execution/guestCalls/restoreCall.ts']);
   });
 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { deviceOptionMessages } from '../../../../src/aggregator/changes/guest/deviceOptionMessages.ts';
-import { optionFormats } from '../../../../src/aggregator/changes/guest/deviceOptions.ts';
-import { guestSettingMessages } from '../../../../src/aggregator/changes/guest/guestSettingMessages.ts';
-import { isPublicKey } from '../../../../src/aggregator/changes/guest/publicKey.ts';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
-import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import { deviceOptionMessages } from '../../../../src/aggregator/changes/checks/settings/deviceOptionMessages.ts';
+import { optionFormats } from '../../../../src/aggregator/changes/checks/settings/deviceOptions.ts';
+import { isPublicKey } from '../../../../src/aggregator/changes/checks/settings/publicKey.ts';
+import { guestSettingMessages } from '../../../../src/aggregator/changes/execution/guestCalls/guestSettingMessages.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { publicKey } from '../../../support/publicKey.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { missingPrivilegeFindings } from '../../../../src/aggregator/changes/preflight/privilegeFindings.ts';
-import type { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { missingPrivilegeFindings } from '../../../../src/aggregator/changes/checks/feasibility/privilegeFindings.ts';
+import type { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
 import { requiredPrivileges } from '../../../../src/contract/operate/privileges.ts';
 
 describe('the privileges for a download from a URL', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { assessDrain, planDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
+import { assessDrain, planDrain } from '../../../../src/aggregator/changes/workflows/operations/drainPlan.ts';
 import { localResourceMessages } from '../../../../src/ha/localResources/localResourceMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { checkCopy, readCopy } from '../../../../src/aggregator/changes/approvals/volumes/drillCopies.ts';
+import {
+  checkCopy,
+  readCopy,
+} from '../../../../src/aggregator/changes/workflows/approvals/volumes/drillCopies.ts';
 import { copyMark } from '../../../../src/aggregator/collect/testCopies/copyMark.ts';
 import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
 import { startGuest } from '../../../../src/simulator/world/guestJobs.ts';

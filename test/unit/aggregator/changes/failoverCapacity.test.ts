@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { compareFailover } from '../../../../src/aggregator/changes/consequences/compareFailover.ts';
-import { consequenceMessages } from '../../../../src/aggregator/changes/consequences/consequenceMessages.ts';
+import { compareFailover } from '../../../../src/aggregator/changes/checks/consequences/compareFailover.ts';
+import { consequenceMessages } from '../../../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
 import {
   type GuestTransition,
   newGuest,
-} from '../../../../src/aggregator/changes/consequences/guestTransitions.ts';
-import { haEffectMessages } from '../../../../src/aggregator/changes/consequences/haEffectMessages.ts';
+} from '../../../../src/aggregator/changes/checks/consequences/guestTransitions.ts';
+import { haEffectMessages } from '../../../../src/aggregator/changes/checks/consequences/haEffectMessages.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import {
   buildCluster,

@@ -1,6 +1,6 @@
-import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import type { IntentSettings } from '../../../../src/aggregator/changes/intentSettings.ts';
+import type { IntentCluster } from '../../../../src/aggregator/changes/facts/clusterAccess.ts';
+import type { IntentActor } from '../../../../src/aggregator/changes/facts/intentActor.ts';
+import type { IntentSettings } from '../../../../src/aggregator/changes/facts/intentSettings.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../../src/pve/pveClient.ts';

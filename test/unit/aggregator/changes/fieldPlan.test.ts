@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import { guestPayloadSchema } from '../../../../src/contract/intent/guestPayload.ts';
 import { optionPayload } from '../../../support/optionSamples.ts';
 import { publicKey } from '../../../support/publicKey.ts';

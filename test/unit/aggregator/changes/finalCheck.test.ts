@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
-import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
-import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { guestDataMessages } from '../../../../src/aggregator/changes/guards/guestData/guestDataMessages.ts';
+import { guestDataMessages } from '../../../../src/aggregator/changes/checks/guards/guestData/guestDataMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { rollBackGuest } from '../../../../src/aggregator/changes/workflows/approvals/actions/rollBackGuest.ts';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
+import { readLiveGuest } from '../../../../src/aggregator/changes/workflows/approvals/guestSnapshot.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { ApprovalHarness, assertRejected, mira, request, target, tom } from './approvalHarness.ts';
 import { actorNamed, settingsWith } from './fakeCluster.ts';

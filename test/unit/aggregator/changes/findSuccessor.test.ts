@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { ClusterGuests } from '../../../../src/aggregator/changes/backupOwners/clusterGuests.ts';
-import { findSuccessor } from '../../../../src/aggregator/changes/backupOwners/findSuccessor.ts';
+import type { ClusterGuests } from '../../../../src/aggregator/changes/facts/backupOwners/clusterGuests.ts';
+import { findSuccessor } from '../../../../src/aggregator/changes/facts/backupOwners/findSuccessor.ts';
 import type { GuestIdentity } from '../../../../src/pve/guestIdentity.ts';
 import { archiveName, backupTask, historyOf, type LoggedTask, restoreTask, task } from './taskLogs.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import { FleetMacReader } from '../../../../src/aggregator/changes/restore/fleetMacs.ts';
+import { FleetMacReader } from '../../../../src/aggregator/changes/checks/restore/fleetMacs.ts';
+import type { IntentCluster } from '../../../../src/aggregator/changes/facts/clusterAccess.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 
 describe('the search for MAC addresses', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { followTask } from '../../../../src/aggregator/changes/tasks/followTask.ts';
-import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
+import { followTask } from '../../../../src/aggregator/changes/execution/tasks/followTask.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/execution/tasks/taskRunnerMessages.ts';
 import { taskProgress } from '../../../../src/pve/taskLog.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 

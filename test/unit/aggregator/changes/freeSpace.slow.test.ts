@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { spaceScanMessages } from '../../../../src/aggregator/changes/guards/volumes/spaceScanMessages.ts';
+import { spaceScanMessages } from '../../../../src/aggregator/changes/checks/guards/volumes/spaceScanMessages.ts';
 import { operatorPrivileges } from '../../../../src/contract/config/accessLevels.ts';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { approvedStateOf } from '../../../../src/aggregator/changes/approvals/approvedState.ts';
+import { approvedStateOf } from '../../../../src/aggregator/changes/workflows/approvals/approvedState.ts';
 import { ApprovalHarness, assertRejected, target, tom } from './approvalHarness.ts';
 import { lostResponse } from './fakeCluster.ts';
 

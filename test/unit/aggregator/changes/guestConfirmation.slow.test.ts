@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { confirmationMessages as messages } from '../../../../src/aggregator/changes/approvals/confirmations/confirmationMessages.ts';
-import { guestRecoveryMessages } from '../../../../src/aggregator/changes/recovery/guestRecoveryMessages.ts';
+import { confirmationMessages as messages } from '../../../../src/aggregator/changes/workflows/approvals/confirmations/confirmationMessages.ts';
+import { guestRecoveryMessages } from '../../../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import { guestLabel } from '../../../../src/contract/guestName.ts';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { ConfirmationPreview } from '../../../../src/contract/intent/guestConfirmation.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { snapshotChanges } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
-import { haMessageFields } from '../../../../src/aggregator/changes/preflight/haConsequences.ts';
-import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { haMessageFields } from '../../../../src/aggregator/changes/checks/feasibility/haConsequences.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
+import { snapshotChanges } from '../../../../src/aggregator/changes/workflows/approvals/guestSnapshot.ts';
 import { type GuestSnapshot, guestSnapshotSchema } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { HaConsequence } from '../../../../src/contract/intent/plan.ts';
 

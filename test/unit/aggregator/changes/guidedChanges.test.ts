@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { listCreationSources } from '../../../../src/aggregator/changes/guided/creationSources.ts';
-import { suggestPlacement } from '../../../../src/aggregator/changes/guided/suggestPlacement.ts';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
-import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
-import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { listCreationSources } from '../../../../src/aggregator/changes/workflows/documents/forms/creationSources.ts';
+import { suggestPlacement } from '../../../../src/aggregator/changes/workflows/documents/forms/suggestPlacement.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { ClusterSnapshot } from '../../../../src/ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { haStepMessages } from '../../../../src/aggregator/changes/operations/haStepMessages.ts';
-import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { haStepMessages } from '../../../../src/aggregator/changes/workflows/operations/haStepMessages.ts';
+import { operationStepMessages } from '../../../../src/aggregator/changes/workflows/operations/operationStepMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, lostResponse } from './fakeCluster.ts';

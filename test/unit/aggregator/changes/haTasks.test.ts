@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findFailedHaTask } from '../../../../src/aggregator/changes/tasks/haTasks.ts';
+import { findFailedHaTask } from '../../../../src/aggregator/changes/execution/tasks/haTasks.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { interruptedChangeResult } from '../../../../src/aggregator/changes/apply/interruptedChange.ts';
+import { changeResult } from '../../../../src/aggregator/changes/execution/changeResult.ts';
+import { interruptedChangeResult } from '../../../../src/aggregator/changes/workflows/documents/apply/interruptedChange.ts';
 import {
   parseRecordedChange,
   serializeChange,
-} from '../../../../src/aggregator/changes/apply/recordedChange.ts';
-import { changeResult } from '../../../../src/aggregator/changes/changeResult.ts';
+} from '../../../../src/aggregator/changes/workflows/documents/apply/recordedChange.ts';
 
 describe('an interrupted creation whose task and settings have succeeded', () => {
   const diff = { op: 'create', kind: 'qemu', payload: { vmid: 500, node: 'pve1', cores: 2 } };

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
+import { applyResultMessages } from '../../../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

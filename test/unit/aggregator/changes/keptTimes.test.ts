@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   applyRetention,
   listKeptTimes,
-} from '../../../../src/aggregator/changes/guards/backups/applyRetention.ts';
+} from '../../../../src/aggregator/changes/checks/guards/backups/applyRetention.ts';
 import { dayMs } from '../../../../src/base/units.ts';
 import { nextOccurrence, parseCalendarEvent } from '../../../../src/pve/calendarEvent.ts';
 

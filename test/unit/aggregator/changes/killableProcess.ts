@@ -1,5 +1,5 @@
-import type { IntentCluster } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import type { IntentCluster } from '../../../../src/aggregator/changes/facts/clusterAccess.ts';
+import { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import type { AuditJournal } from '../../../../src/aggregator/store/audit/auditJournal.ts';
 import type { ApprovalRequestStore } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../../../src/aggregator/store/repositories/intentStore.ts';

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { makePlan, type PlanContext } from '../../../../src/aggregator/changes/plan/makePlan.ts';
-import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
+import {
+  makePlan,
+  type PlanContext,
+} from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

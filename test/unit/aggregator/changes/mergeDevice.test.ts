@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mergeNic } from '../../../../src/aggregator/changes/guest/mergeDevice.ts';
+import { mergeNic } from '../../../../src/aggregator/changes/checks/settings/mergeDevice.ts';
 
 describe('a changed network interface', () => {
   for (const model of ['virtio', 'e1000', 'e1000-82540em', 'e1000-82544gc', 'e1000-82545em'])

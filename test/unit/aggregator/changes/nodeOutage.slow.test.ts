@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { outageMessages } from '../../../../src/aggregator/changes/guards/nodes/outageMessages.ts';
+import { outageMessages } from '../../../../src/aggregator/changes/checks/guards/nodes/outageMessages.ts';
 import { delay } from '../../../../src/base/clock.ts';
 import type { OutageRisk } from '../../../../src/contract/model/nodeOutage.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

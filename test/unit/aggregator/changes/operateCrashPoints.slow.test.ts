@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
-import { operationStepMessages } from '../../../../src/aggregator/changes/operations/operationStepMessages.ts';
-import { runEngineMessages } from '../../../../src/aggregator/changes/runs/runEngineMessages.ts';
+import { runEngineMessages } from '../../../../src/aggregator/changes/execution/runs/runEngineMessages.ts';
+import { applyResultMessages } from '../../../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
+import { operationStepMessages } from '../../../../src/aggregator/changes/workflows/operations/operationStepMessages.ts';
 import { guestOperationMessages } from '../../../../src/contract/operate/guest/guestOperationMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

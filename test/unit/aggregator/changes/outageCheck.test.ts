@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { WorkInProgress } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import { readOutageInputs } from '../../../../src/aggregator/changes/guards/nodes/readOutageInputs.ts';
+import { readOutageInputs } from '../../../../src/aggregator/changes/checks/guards/nodes/readOutageInputs.ts';
+import type { WorkInProgress } from '../../../../src/aggregator/changes/facts/clusterAccess.ts';
 import type { Quorum } from '../../../../src/contract/model/cluster.ts';
 import { checkOutage, type OutageInputs, toOutageInputs } from '../../../../src/ha/prediction/checkOutage.ts';
 import { type FakeLayout, httpError, readCeph, responsesOf } from '../../../support/fakeCeph.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { shutdown } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
-import { OperationJob } from '../../../../src/aggregator/changes/operations/operationJob.ts';
-import { unsentRecord } from '../../../../src/aggregator/changes/runs/sentRecord.ts';
-import type { TaskContext } from '../../../../src/aggregator/changes/tasks/taskJob.ts';
+import { unsentRecord } from '../../../../src/aggregator/changes/execution/runs/sentRecord.ts';
+import type { TaskContext } from '../../../../src/aggregator/changes/execution/tasks/taskJob.ts';
+import { shutdown } from '../../../../src/aggregator/changes/workflows/operations/definitions/power.ts';
+import { OperationJob } from '../../../../src/aggregator/changes/workflows/operations/operationJob.ts';
 import { systemClock } from '../../../../src/base/clock.ts';
 
 /** Verifies a shutdown whose task failed, while no stop task is listed and the guest goes through these states. */

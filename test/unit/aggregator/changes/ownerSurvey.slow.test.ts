@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { GuestBackups } from '../../../../src/contract/model/guests/guestFacts.ts';

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
-import type { PreparedCall } from '../../../../src/aggregator/changes/guest/preparedCall.ts';
-import { ForbiddenChangeError, sendChange } from '../../../../src/aggregator/changes/guest/sendChange.ts';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import type { PreparedCall } from '../../../../src/aggregator/changes/execution/guestCalls/preparedCall.ts';
+import {
+  ForbiddenChangeError,
+  sendChange,
+} from '../../../../src/aggregator/changes/execution/guestCalls/sendChange.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { guestPayloadSchema } from '../../../../src/contract/intent/guestPayload.ts';
 import { optionPayload } from '../../../support/optionSamples.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
-import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';

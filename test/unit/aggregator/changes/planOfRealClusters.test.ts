@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { normalizeNetBoxDiff } from '../../../../src/aggregator/changes/normalizeNetBoxDiff.ts';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
-import { optionFindingMessages } from '../../../../src/aggregator/changes/plan/optionFindingMessages.ts';
-import { planFindingMessages } from '../../../../src/aggregator/changes/plan/planFindingMessages.ts';
-import { preflightMessages } from '../../../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { optionFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/optionFindingMessages.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import { preflightMessages } from '../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
+import { normalizeNetBoxDiff } from '../../../../src/aggregator/changes/checks/settings/normalizeNetBoxDiff.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { intentValidationMessages } from '../../../../src/contract/intent/intentValidationMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';

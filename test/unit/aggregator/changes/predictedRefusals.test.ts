@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
-import { readTemplateCatalog } from '../../../../src/aggregator/changes/guided/guidedQueries.ts';
-import { checkStep } from '../../../../src/aggregator/changes/operations/checkStep.ts';
-import { downloadOperation } from '../../../../src/aggregator/changes/operations/definitions/download.ts';
-import { operationByName } from '../../../../src/aggregator/changes/operations/operationRegistry.ts';
-import { createBudgets } from '../../../../src/aggregator/changes/plan/budgets.ts';
-import { prepareChange } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { createBudgets } from '../../../../src/aggregator/changes/checks/documentEntries/budgets.ts';
 import {
   cloneSourceFindings,
   removalFindings,
-} from '../../../../src/aggregator/changes/preflight/diskAccessFindings.ts';
-import { startFindings } from '../../../../src/aggregator/changes/preflight/startFindings.ts';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+} from '../../../../src/aggregator/changes/checks/feasibility/diskAccessFindings.ts';
+import { startFindings } from '../../../../src/aggregator/changes/checks/feasibility/startFindings.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { readTemplateCatalog } from '../../../../src/aggregator/changes/workflows/documents/forms/guidedQueries.ts';
+import { prepareChange } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
+import { checkStep } from '../../../../src/aggregator/changes/workflows/operations/checkStep.ts';
+import { downloadOperation } from '../../../../src/aggregator/changes/workflows/operations/definitions/download.ts';
+import { operationByName } from '../../../../src/aggregator/changes/workflows/operations/operationRegistry.ts';
 import type { ParsedDiff } from '../../../../src/contract/intent/diff.ts';
 import type { PlanFinding } from '../../../../src/contract/intent/plan.ts';
 import type { OperationName } from '../../../../src/contract/operate/operations.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { readTaskLog } from '../../../../src/aggregator/changes/readTaskLog.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { readTaskLog } from '../../../../src/aggregator/changes/facts/readTaskLog.ts';
 import { errorAdviceMessages } from '../../../../src/domain/states/errorAdviceMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';

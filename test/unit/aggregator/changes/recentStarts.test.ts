@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { assessDrain } from '../../../../src/aggregator/changes/operations/drainPlan.ts';
-import { isBootStartPending } from '../../../../src/aggregator/changes/probe/nodeActivity.ts';
+import { isBootStartPending } from '../../../../src/aggregator/changes/facts/cluster/nodeActivity.ts';
+import { assessDrain } from '../../../../src/aggregator/changes/workflows/operations/drainPlan.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster } from './fakeCluster.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { applyRetention } from '../../../../src/aggregator/changes/guards/backups/applyRetention.ts';
+import { applyRetention } from '../../../../src/aggregator/changes/checks/guards/backups/applyRetention.ts';
 import { groupBy } from '../../../../src/base/groupBy.ts';
 import { pveApi } from '../../../../src/pve/api/pveApi.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { sql } from 'kysely';
-import { retentionMessages } from '../../../../src/aggregator/changes/operations/backupJobs/retentionMessages.ts';
+import { retentionMessages } from '../../../../src/aggregator/changes/workflows/operations/backupJobs/retentionMessages.ts';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
 import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { approvalRequestMessages } from '../../../../src/aggregator/changes/approvals/approvalRequestMessages.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
 import { ApprovalHarness, assertRejected, mira, request, target, tom } from './approvalHarness.ts';

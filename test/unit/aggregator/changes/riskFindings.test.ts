@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { optionFormats } from '../../../../src/aggregator/changes/guest/deviceOptions.ts';
-import { riskFindings } from '../../../../src/aggregator/changes/plan/riskFindings.ts';
+import { riskFindings } from '../../../../src/aggregator/changes/checks/documentEntries/riskFindings.ts';
+import { optionFormats } from '../../../../src/aggregator/changes/checks/settings/deviceOptions.ts';
 import type { GuestKind } from '../../../../src/contract/intent/guestPayload.ts';
 import {
   type GuestConfigValues,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import type { TaskSuccess } from '../../../../src/aggregator/changes/approvals/actions/guardedAction.ts';
-import { rollBackGuest } from '../../../../src/aggregator/changes/approvals/actions/rollBackGuest.ts';
-import { readLiveGuest } from '../../../../src/aggregator/changes/approvals/guestSnapshot.ts';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
+import type { TaskSuccess } from '../../../../src/aggregator/changes/workflows/approvals/actions/guardedAction.ts';
+import { rollBackGuest } from '../../../../src/aggregator/changes/workflows/approvals/actions/rollBackGuest.ts';
+import { readLiveGuest } from '../../../../src/aggregator/changes/workflows/approvals/guestSnapshot.ts';
 import type { ApprovalRequestRecord } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { runCompletion } from '../../../../src/aggregator/changes/runs/runView.ts';
+import { runCompletion } from '../../../../src/aggregator/changes/execution/runs/runView.ts';
 
 describe('the audit log result of a run', () => {
   const done = { status: 'succeeded', outcome: 'done' } as const;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { newestBackupsPerGuest } from '../../../../src/aggregator/changes/restore/backupList.ts';
+import { newestBackupsPerGuest } from '../../../../src/aggregator/changes/checks/restore/backupList.ts';
 import { parseBackupName } from '../../../../src/aggregator/collect/backups/backupListing.ts';
 import { listedBackupSchema } from '../../../../src/contract/operate/restore.ts';
 import { parseSavedConfig } from '../../../../src/pve/savedConfig.ts';

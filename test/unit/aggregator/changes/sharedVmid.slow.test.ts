@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pruningMessages } from '../../../../src/aggregator/changes/guards/backups/pruningMessages.ts';
+import { pruningMessages } from '../../../../src/aggregator/changes/checks/guards/backups/pruningMessages.ts';
 import type { StepCheck } from '../../../../src/contract/operate/operationRoutes.ts';
 import { local, localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { checkBeforeExecution } from '../../../../src/aggregator/changes/approvals/finalCheck.ts';
+import { checkBeforeExecution } from '../../../../src/aggregator/changes/workflows/approvals/finalCheck.ts';
 import { volumeInUse, volumeUseUnknown } from '../../../../src/contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { ApprovalHarness, assertRejected, mira, request, target, tom } from './approvalHarness.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { makePlan } from '../../../../src/aggregator/changes/plan/makePlan.ts';
+import { makePlan } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   maxReadsPerVmid,
   splitBackups,
-} from '../../../../src/aggregator/changes/backupOwners/splitBackups.ts';
+} from '../../../../src/aggregator/changes/facts/backupOwners/splitBackups.ts';
 import type { ListedBackup } from '../../../../src/contract/operate/restore.ts';
 
 /** Splits daily backups. Each letter is a guest, newest first, and `?` is unreadable. */

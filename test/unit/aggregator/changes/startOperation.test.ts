@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { ClusterApi } from '../../../../src/aggregator/changes/clusterAccess.ts';
-import { resume, start } from '../../../../src/aggregator/changes/operations/definitions/power.ts';
-import { guestStepMessages } from '../../../../src/aggregator/changes/operations/guestStepMessages.ts';
-import type { GuestSubject } from '../../../../src/aggregator/changes/operations/guestSubject.ts';
+import type { ClusterApi } from '../../../../src/aggregator/changes/facts/clusterAccess.ts';
+import { resume, start } from '../../../../src/aggregator/changes/workflows/operations/definitions/power.ts';
+import { guestStepMessages } from '../../../../src/aggregator/changes/workflows/operations/guestStepMessages.ts';
+import type { GuestSubject } from '../../../../src/aggregator/changes/workflows/operations/guestSubject.ts';
 
 /** Returns a running guest as the subject of an operation. */
 const running = (isManaged: boolean) =>

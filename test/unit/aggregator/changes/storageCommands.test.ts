@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { storageCommands } from '../../../../src/aggregator/changes/recovery/storageCommands.ts';
+import { storageCommands } from '../../../../src/aggregator/changes/workflows/recovery/storageCommands.ts';
 import { toStorageConfig } from '../../../../src/aggregator/collect/storage/storageSites.ts';
 import { pveStorageConfig } from '../../../../src/pve/storageRecords.ts';
 

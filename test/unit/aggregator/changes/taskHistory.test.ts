@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { TaskHistory } from '../../../../src/aggregator/changes/probe/taskHistory.ts';
+import type { TaskHistory } from '../../../../src/aggregator/changes/facts/cluster/taskHistory.ts';
 import {
   deletionAfter,
   isUnbrokenSince,

@@ -1,4 +1,4 @@
-import { type Task, TaskHistory } from '../../../../src/aggregator/changes/probe/taskHistory.ts';
+import { type Task, TaskHistory } from '../../../../src/aggregator/changes/facts/cluster/taskHistory.ts';
 import { parseUpid } from '../../../../src/pve/upid.ts';
 import { lostResponse } from './fakeCluster.ts';
 

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
-import type { CallResult, Dispatch, TaskJob } from '../../../../src/aggregator/changes/tasks/taskJob.ts';
-import { TaskRunner } from '../../../../src/aggregator/changes/tasks/taskRunner.ts';
+import type {
+  CallResult,
+  Dispatch,
+  TaskJob,
+} from '../../../../src/aggregator/changes/execution/tasks/taskJob.ts';
+import { TaskRunner } from '../../../../src/aggregator/changes/execution/tasks/taskRunner.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { FakeCluster, lostResponse } from './fakeCluster.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { sendOperationCall } from '../../../../src/aggregator/changes/operations/sendOperationCall.ts';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
-import { startRefusal } from '../../../../src/aggregator/changes/restore/copySafety.ts';
-import { memoryBlocker } from '../../../../src/aggregator/changes/restore/testRestoreFindings.ts';
+import { startRefusal } from '../../../../src/aggregator/changes/checks/restore/copySafety.ts';
+import { memoryBlocker } from '../../../../src/aggregator/changes/checks/restore/testRestoreFindings.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { sendOperationCall } from '../../../../src/aggregator/changes/workflows/operations/sendOperationCall.ts';
 import { isOwnedBy } from '../../../../src/pve/volumeReferences.ts';
 import { FakeCluster } from './fakeCluster.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { ChangeRejectedError } from '../../../../src/aggregator/changes/changeRejectedError.ts';
-import { type IntentActor, onBehalfOf } from '../../../../src/aggregator/changes/intentActor.ts';
+import { ChangeRejectedError } from '../../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import { type IntentActor, onBehalfOf } from '../../../../src/aggregator/changes/facts/intentActor.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
 import { ApprovalHarness, request, target } from './approvalHarness.ts';

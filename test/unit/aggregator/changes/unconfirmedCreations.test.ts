@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../../../src/aggregator/changes/apply/applyResultMessages.ts';
-import { changeServiceMessages } from '../../../../src/aggregator/changes/changeServiceMessages.ts';
-import { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
-import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/execution/tasks/taskRunnerMessages.ts';
+import { changeServiceMessages } from '../../../../src/aggregator/changes/facts/changeServiceMessages.ts';
+import { applyResultMessages } from '../../../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
+import { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import type { IntentDiff } from '../../../../src/contract/intent/diff.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { approvedActionMessages } from '../../../../src/aggregator/changes/approvals/actions/approvedActionMessages.ts';
-import { clusterProbeMessages } from '../../../../src/aggregator/changes/probe/clusterProbeMessages.ts';
-import { taskRunnerMessages } from '../../../../src/aggregator/changes/tasks/taskRunnerMessages.ts';
+import { taskRunnerMessages } from '../../../../src/aggregator/changes/execution/tasks/taskRunnerMessages.ts';
+import { clusterProbeMessages } from '../../../../src/aggregator/changes/facts/cluster/clusterProbeMessages.ts';
+import { approvedActionMessages } from '../../../../src/aggregator/changes/workflows/approvals/actions/approvedActionMessages.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { patternSequence } from '../../../support/patternSequence.ts';
 import { ApprovalHarness, destroyUpid, target, tom } from './approvalHarness.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { previewConsequences } from '../../../../src/aggregator/changes/consequences/previewConsequences.ts';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { previewConsequences } from '../../../../src/aggregator/changes/checks/consequences/previewConsequences.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import {
   WatchedCluster,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { readVolumeUse } from '../../../../src/aggregator/changes/facts/cluster/volumeUse.ts';
 import {
   DisplayedVolumeFindings,
   volumeGaps,
-} from '../../../../src/aggregator/changes/approvals/volumeGuard.ts';
-import { readVolumeUse } from '../../../../src/aggregator/changes/preflight/volumeUse.ts';
-import { ClusterProbe } from '../../../../src/aggregator/changes/probe/clusterProbe.ts';
+} from '../../../../src/aggregator/changes/workflows/approvals/volumeGuard.ts';
 import { volumeInUse, volumeUseUnknown } from '../../../../src/contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { ApprovalHarness, target } from './approvalHarness.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import type { IntentActor } from '../../../../src/aggregator/changes/intentActor.ts';
-import { createOperationWork } from '../../../../src/aggregator/changes/operations/operationWork.ts';
-import { queuedItem } from '../../../../src/aggregator/changes/runs/queuedItem.ts';
-import { RunEngine } from '../../../../src/aggregator/changes/runs/runEngine.ts';
+import { queuedItem } from '../../../../src/aggregator/changes/execution/runs/queuedItem.ts';
+import { RunEngine } from '../../../../src/aggregator/changes/execution/runs/runEngine.ts';
+import type { IntentActor } from '../../../../src/aggregator/changes/facts/intentActor.ts';
+import { createOperationWork } from '../../../../src/aggregator/changes/workflows/operations/operationWork.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ServerResponse } from 'node:http';
 import { PassThrough } from 'node:stream';
-import type { IntentService } from '../../../../src/aggregator/changes/intentService.ts';
+import type { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { RunEventStreams } from '../../../../src/aggregator/serve/stream/runEventStreams.ts';
 import { Emitter } from '../../../../src/base/event.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';

@@ -4,7 +4,7 @@ import { groupsMessages } from '../../../../../src/aggregator/alarms/notificatio
 import {
   approvalNotice,
   decisionNotice,
-} from '../../../../../src/aggregator/changes/notices/approvalNotice.ts';
+} from '../../../../../src/aggregator/changes/workflows/notices/approvalNotice.ts';
 import { resolveConfig } from '../../../../../src/aggregator/config/config.ts';
 import { parseConfig } from '../../../../../src/aggregator/config/parseConfig.ts';
 import { buildChannel } from '../../../../../src/contract/config/channelSetup.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
 import type { WebSocket } from 'ws';
-import { ChangeRejectedError } from '../../../../../src/aggregator/changes/changeRejectedError.ts';
-import type { IntentCluster } from '../../../../../src/aggregator/changes/clusterAccess.ts';
-import { consoleProxyMessages } from '../../../../../src/aggregator/changes/consoleProxy/consoleProxyMessages.ts';
+import { ChangeRejectedError } from '../../../../../src/aggregator/changes/facts/changeRejectedError.ts';
+import type { IntentCluster } from '../../../../../src/aggregator/changes/facts/clusterAccess.ts';
+import { consoleProxyMessages } from '../../../../../src/aggregator/changes/workflows/consoleProxy/consoleProxyMessages.ts';
 import {
   type ConsoleActor,
   ConsoleService,
-} from '../../../../../src/aggregator/changes/consoleProxy/consoleService.ts';
+} from '../../../../../src/aggregator/changes/workflows/consoleProxy/consoleService.ts';
 import { nullLogger } from '../../../../../src/base/logger.ts';
 import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import type { PveConsole } from '../../../../../src/pve/pveConsole.ts';

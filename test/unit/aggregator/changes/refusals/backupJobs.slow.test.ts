@@ -1,15 +1,15 @@
 import type {
   jobRules,
   pruningRules,
-} from '../../../../../src/aggregator/changes/guards/backups/jobRules.ts';
-import { needReasons } from '../../../../../src/aggregator/changes/guards/backups/neededMessages.ts';
-import type { neededRules } from '../../../../../src/aggregator/changes/guards/backups/neededRules.ts';
-import { pruningMessages } from '../../../../../src/aggregator/changes/guards/backups/pruningMessages.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/backups/jobRules.ts';
+import { needReasons } from '../../../../../src/aggregator/changes/checks/guards/backups/neededMessages.ts';
+import type { neededRules } from '../../../../../src/aggregator/changes/checks/guards/backups/neededRules.ts';
+import { pruningMessages } from '../../../../../src/aggregator/changes/checks/guards/backups/pruningMessages.ts';
 import type {
   retentionRules,
   unapprovedRules,
-} from '../../../../../src/aggregator/changes/guards/backups/retentionRules.ts';
-import type { oldBackupRules } from '../../../../../src/aggregator/changes/guards/volumes/oldBackupRules.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/backups/retentionRules.ts';
+import type { oldBackupRules } from '../../../../../src/aggregator/changes/checks/guards/volumes/oldBackupRules.ts';
 import type { JobChange, RetentionPreview } from '../../../../../src/contract/intent/jobChange.ts';
 import type { ReclaimableSpace } from '../../../../../src/contract/intent/reclaimableSpace.ts';
 import { nfs } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { backupOwnerMessages } from '../../../../../src/aggregator/changes/backupOwners/backupOwnerMessages.ts';
-import type { unknownBackupRules } from '../../../../../src/aggregator/changes/guards/volumes/unknownBackupRules.ts';
-import type { backupRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeRules.ts';
+import type { unknownBackupRules } from '../../../../../src/aggregator/changes/checks/guards/volumes/unknownBackupRules.ts';
+import type { backupRules } from '../../../../../src/aggregator/changes/checks/guards/volumes/volumeRules.ts';
+import type { backupOwnerMessages } from '../../../../../src/aggregator/changes/facts/backupOwners/backupOwnerMessages.ts';
 import type { ReclaimableSpace } from '../../../../../src/contract/intent/reclaimableSpace.ts';
 import { storeBackup } from '../../../../../src/simulator/world/backups.ts';
 import { attachBackups } from '../../../../../src/simulator/world/disasters.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { guardMessages } from '../../../../../src/aggregator/changes/guards/guardMessages.ts';
-import { preflightMessages } from '../../../../../src/aggregator/changes/preflight/preflightMessages.ts';
-import { replicationStepMessages } from '../../../../../src/aggregator/changes/replication/replicationStepMessages.ts';
+import { preflightMessages } from '../../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
+import { guardMessages } from '../../../../../src/aggregator/changes/checks/guards/guardMessages.ts';
+import { replicationStepMessages } from '../../../../../src/aggregator/changes/checks/replication/replicationStepMessages.ts';
 import type { PlanReply } from '../../../../../src/contract/intent/plan.ts';
 import { reasonCodes } from '../../../../../src/contract/intent/reasonCodes.ts';
 import type { DrainPlan } from '../../../../../src/contract/operate/drain.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
-import type { executionRules } from '../../../../../src/aggregator/changes/approvals/finalCheck.ts';
 import type {
   deletionRequestRules,
   deletionRules,
   overwriteRules,
   overwriteTargetRules,
-} from '../../../../../src/aggregator/changes/guards/guestData/removalRules.ts';
-import type { rollbackRules } from '../../../../../src/aggregator/changes/guards/guestData/rollbackRules.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/guestData/removalRules.ts';
+import type { rollbackRules } from '../../../../../src/aggregator/changes/checks/guards/guestData/rollbackRules.ts';
+import type { executionRules } from '../../../../../src/aggregator/changes/workflows/approvals/finalCheck.ts';
 import type { RequestPreview } from '../../../../../src/contract/intent/approvalRequest.ts';
 import {
   backupServer,

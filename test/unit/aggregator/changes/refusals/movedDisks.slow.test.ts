@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { movedDiskRules } from '../../../../../src/aggregator/changes/guards/guestData/movedDiskRules.ts';
+import type { movedDiskRules } from '../../../../../src/aggregator/changes/checks/guards/guestData/movedDiskRules.ts';
 import {
   backupServer,
   local,

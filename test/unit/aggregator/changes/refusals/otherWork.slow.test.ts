@@ -1,8 +1,8 @@
 import type {
   nodeWorkRules,
   snapshotWorkRules,
-} from '../../../../../src/aggregator/changes/guards/otherWorkRules.ts';
-import type { stopRules } from '../../../../../src/aggregator/changes/guards/ownGuest.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/otherWorkRules.ts';
+import type { stopRules } from '../../../../../src/aggregator/changes/checks/guards/ownGuest.ts';
 import type { OutageRiskKind } from '../../../../../src/contract/model/nodeOutage.ts';
 import { requestsPath } from '../../../../support/alarmLifecycle/freeSpace.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';

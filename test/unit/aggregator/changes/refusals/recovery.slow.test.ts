@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import type { CopyState } from '../../../../../src/aggregator/changes/guards/duplicates/copyReader.ts';
+import type { CopyState } from '../../../../../src/aggregator/changes/checks/guards/duplicates/copyReader.ts';
 import type {
   backupRules,
   copyRules,
   survivorRules,
-} from '../../../../../src/aggregator/changes/guards/duplicates/recoveryRules.ts';
-import { guardMessages as messages } from '../../../../../src/aggregator/changes/guards/guardMessages.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/duplicates/recoveryRules.ts';
+import { guardMessages as messages } from '../../../../../src/aggregator/changes/checks/guards/guardMessages.ts';
 import { storeBackup } from '../../../../../src/simulator/world/backups.ts';
 import {
   backupServer,

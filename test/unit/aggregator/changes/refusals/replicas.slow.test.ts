@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import type { replicaRisks } from '../../../../../src/aggregator/changes/guards/replicas/replicaRisk.ts';
+import type { replicaRisks } from '../../../../../src/aggregator/changes/checks/guards/replicas/replicaRisk.ts';
 import type {
   newReplicaRules,
   replicaRemovalRules,
-} from '../../../../../src/aggregator/changes/guards/replicas/replicaRules.ts';
-import { replicationStepMessages as messages } from '../../../../../src/aggregator/changes/replication/replicationStepMessages.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/replicas/replicaRules.ts';
+import { replicationStepMessages as messages } from '../../../../../src/aggregator/changes/checks/replication/replicationStepMessages.ts';
 import type { ApprovalRequest } from '../../../../../src/contract/intent/approvalRequest.ts';
 import {
   backupServer,

@@ -1,5 +1,5 @@
-import type { runRules } from '../../../../../src/aggregator/changes/guards/duplicates/runRules.ts';
-import { guardMessages as messages } from '../../../../../src/aggregator/changes/guards/guardMessages.ts';
+import type { runRules } from '../../../../../src/aggregator/changes/checks/guards/duplicates/runRules.ts';
+import { guardMessages as messages } from '../../../../../src/aggregator/changes/checks/guards/guardMessages.ts';
 import { sendDestroy } from '../../../../../src/pve/pveClient.ts';
 import type { Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import { perform } from '../../../../support/alarmLifecycle/scenario.ts';

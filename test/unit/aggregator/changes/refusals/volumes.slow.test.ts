@@ -1,10 +1,10 @@
 import type {
   detachedDiskRules,
   entryRules,
-} from '../../../../../src/aggregator/changes/guards/volumes/diskRules.ts';
-import type { leftoverRules } from '../../../../../src/aggregator/changes/guards/volumes/leftoverRules.ts';
-import type { imageRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeRules.ts';
-import type { unseenUseRules } from '../../../../../src/aggregator/changes/guards/volumes/volumeUsers.ts';
+} from '../../../../../src/aggregator/changes/checks/guards/volumes/diskRules.ts';
+import type { leftoverRules } from '../../../../../src/aggregator/changes/checks/guards/volumes/leftoverRules.ts';
+import type { imageRules } from '../../../../../src/aggregator/changes/checks/guards/volumes/volumeRules.ts';
+import type { unseenUseRules } from '../../../../../src/aggregator/changes/checks/guards/volumes/volumeUsers.ts';
 import { HttpFailure } from '../../../../../src/http/httpFailure.ts';
 import {
   backupServer,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { estimateDuration } from '../../../../../src/aggregator/changes/rolling/estimateDuration.ts';
+import { estimateDuration } from '../../../../../src/aggregator/changes/workflows/rolling/estimateDuration.ts';
 import { plannedGuestSchema } from '../../../../../src/contract/rolling/rollingPreview.ts';
 
 function estimate({ gib = 1, downtime = 'none', alwaysReboot = true }) {

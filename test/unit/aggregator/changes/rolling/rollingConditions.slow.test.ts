@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { outageMessages } from '../../../../../src/aggregator/changes/guards/nodes/outageMessages.ts';
+import { outageMessages } from '../../../../../src/aggregator/changes/checks/guards/nodes/outageMessages.ts';
 import {
   gateMessages,
   previewMessages,
   rollingMessages,
-} from '../../../../../src/aggregator/changes/rolling/rollingMessages.ts';
+} from '../../../../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import type { RollingUpdate } from '../../../../../src/contract/rolling/rollingUpdate.ts';
 import { bootKernel, installUpdates } from '../../../../../src/simulator/world/packages.ts';
 import { type RigOptions, RollingRig } from '../../../../support/rollingSimulation/rollingRig.ts';

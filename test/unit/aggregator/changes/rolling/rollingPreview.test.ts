@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { preflightMessages } from '../../../../../src/aggregator/changes/preflight/preflightMessages.ts';
+import { preflightMessages } from '../../../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
 import {
   gateMessages,
   previewMessages,
-} from '../../../../../src/aggregator/changes/rolling/rollingMessages.ts';
+} from '../../../../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import type { RollingMessage } from '../../../../../src/contract/rolling/rollingPreview.ts';
 import { cephMessages } from '../../../../../src/ha/ceph/cephMessages.ts';
 import { parseNics } from '../../../../../src/pve/guestConfig.ts';

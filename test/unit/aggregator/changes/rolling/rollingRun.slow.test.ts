@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import {
   gateMessages,
   rollingMessages,
-} from '../../../../../src/aggregator/changes/rolling/rollingMessages.ts';
+} from '../../../../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import type { RollingUpdate } from '../../../../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../../../../src/simulator/world/packages.ts';
 import { putGuest } from '../../../../support/putGuest.ts';

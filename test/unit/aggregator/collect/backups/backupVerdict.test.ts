@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { readLastBackup } from '../../../../../src/aggregator/changes/approvals/readLastBackup.ts';
-import { ClusterProbe } from '../../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { ClusterProbe } from '../../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { readLastBackup } from '../../../../../src/aggregator/changes/workflows/approvals/readLastBackup.ts';
 import type { StoredEvidence } from '../../../../../src/aggregator/collect/backups/storedEvidence.ts';
 import type { IdChange } from '../../../../../src/aggregator/collect/vmids/relateGuests.ts';
 import type { TestedBackup } from '../../../../../src/aggregator/store/repositories/restoreTestRepository.ts';

@@ -1,4 +1,4 @@
-import { planDrain } from '../../../../../src/aggregator/changes/operations/drainPlan.ts';
+import { planDrain } from '../../../../../src/aggregator/changes/workflows/operations/drainPlan.ts';
 import { toClusterSnapshot } from '../../../../../src/aggregator/collect/model/toClusterSnapshot.ts';
 import type { DrainPlan } from '../../../../../src/contract/operate/drain.ts';
 import type { ClusterSnapshot } from '../../../../../src/ha/prediction/clusterSnapshot.ts';

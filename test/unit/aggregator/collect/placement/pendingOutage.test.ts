@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { suggestPlacement } from '../../../../../src/aggregator/changes/guided/suggestPlacement.ts';
-import { ClusterProbe } from '../../../../../src/aggregator/changes/probe/clusterProbe.ts';
+import { ClusterProbe } from '../../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { suggestPlacement } from '../../../../../src/aggregator/changes/workflows/documents/forms/suggestPlacement.ts';
 import { readPredictionSnapshot } from '../../../../../src/aggregator/serve/routes/readPredictionSnapshot.ts';
 import { predictFailure } from '../../../../../src/domain/prediction/predictFailure.ts';
 import { RollingRig } from '../../../../support/rollingSimulation/rollingRig.ts';

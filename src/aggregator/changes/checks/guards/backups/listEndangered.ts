@@ -1,0 +1,119 @@
+import { pveApi } from '../../../../../pve/api/pveApi.ts';
+import type { GuestIdentity } from '../../../../../pve/guestIdentity.ts';
+import { canSeeBackups } from '../../../../../pve/permissions.ts';
+import { backupReadTimeoutMs, parseBackupName } from '../../../../collect/backups/backupListing.ts';
+import type { RegisteredGuest } from '../../../../collect/backups/guestRegistry.ts';
+import type { Ownership } from '../../../../collect/backups/ownership.ts';
+import { findSeries } from '../../../../collect/backups/seriesIndex.ts';
+import { isDeletedGuest } from '../../../../collect/vmids/relateGuests.ts';
+import { deletionAfter, isNewSince, periodAt } from '../../../../collect/vmids/vmidTimeline.ts';
+import type { Archive, BackupOwners } from '../../../facts/backupOwners/backupOwners.ts';
+import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
+import type { TaskHistory } from '../../../facts/cluster/taskHistory.ts';
+import type { JobGuest } from './jobRetention.ts';
+
+/** An unprotected backup of another guest that may still be needed. */
+export interface EndangeredBackup extends Archive {
+  readonly name: string | null;
+  /** Whether its guest is known to be lost. That is never said of another cluster's guest. */
+  readonly isLost: boolean;
+  /** Whether it may be of the guest that has its VMID, although nothing proves that. */
+  readonly isUnproven: boolean;
+}
+
+/** Proxmox prunes only backups whose names end with their time. */
+const standardEnding = /\d\d(?:Z|_\d\d\.[a-z.\d]+)$/;
+
+interface Search {
+  readonly probe: ClusterProbe;
+  readonly owners: BackupOwners;
+  readonly known: Pick<Ownership, 'series'>;
+  /** Later backups are known to be the guest's own. */
+  readonly untilSeconds?: number;
+  /** Whether to add the backups that raise no alarm, but for which a job edit is refused. */
+  readonly includesClaimed?: boolean;
+}
+
+/**
+ * Returns the backups that a retention would count as a guest's, although they are not, newest first. Unlike the guard of
+ * a job edit, it needs evidence of another guest, because an alarm rests on it. Rejects with `HttpFailure`.
+ */
+export async function listEndangered(
+  { probe, owners, known, includesClaimed = false, untilSeconds = Number.POSITIVE_INFINITY }: Search,
+  guest: Omit<JobGuest, 'pool'>,
+  location: { readonly node: string; readonly storage: string },
+): Promise<{ backups: EndangeredBackup[]; hasDoubt: boolean }> {
+  const { vmid, kind } = guest;
+  const tasks = await owners.readTasks();
+  const timeline = tasks.timelines.of(vmid);
+  const backups: EndangeredBackup[] = [];
+  let hasDoubt = false;
+  for (const { volid, ctime } of await listPrunable(probe, { ...location, vmid })) {
+    hasDoubt ||= ctime === null;
+    if (ctime === null || ctime > untilSeconds || parseBackupName(volid)?.kind !== kind) continue;
+    const knownIdentity = findSeries(known.series, { volid, ctime })?.identity;
+    const backup = { volid, vmid, kind, ctime, knownIdentity, listedOn: location.node };
+    const relation = await owners.relate(backup, guest);
+    if (relation === 'same' || (relation === 'other' && (await owners.isOfDeletedTwin(backup)))) continue;
+    const [identity, [owner]] = await Promise.all([owners.identityIn(backup), owners.trace(backup)]);
+    const isLost = owner?.state === 'lost' && owner.isOwn;
+    if (relation === 'unknown' && !isLost && !isNewSince(periodAt(timeline), ctime)) {
+      hasDoubt = true;
+      continue;
+    }
+    const isNeeded =
+      owner === undefined ? !(await wasDeleted(tasks, backup, identity)) : needsOldBackups(owner, vmid);
+    if (isNeeded || (includesClaimed && (await owners.findClaim(backup, [])) !== null))
+      backups.push({
+        ...backup,
+        isLost,
+        // An unreadable backup can be of a guest that came without a task.
+        isUnproven:
+          relation === 'unproven' || (relation === 'unknown' && periodAt(timeline).line.start === 'appeared'),
+        name: identity?.name ?? (isLost ? owner.name : null),
+      });
+  }
+  return { backups: backups.sort((a, b) => b.ctime - a.ctime), hasDoubt };
+}
+
+/** A deletion here says nothing about the guest of another host, whose backup the logs lack. */
+async function wasDeleted(
+  tasks: TaskHistory,
+  backup: Archive,
+  identity: GuestIdentity | null,
+): Promise<boolean> {
+  const { vmid, kind, ctime: atSeconds } = backup;
+  const timeline = tasks.timelines.of(vmid);
+  const deletion = deletionAfter(timeline, kind, atSeconds);
+  if (deletion === undefined) return false;
+  const isUnlogged = tasks.reachesBackTo(atSeconds) && (await tasks.hasCreatedBackup(backup)) === false;
+  return !isUnlogged || identity === null || isDeletedGuest({ timeline, identity, atSeconds }, deletion, []);
+}
+
+/** A guest that has moved needs the backups of its former VMID until it has one under its new VMID. */
+function needsOldBackups(
+  { state, vmid, isDismissed, hasOwnBackup }: RegisteredGuest,
+  formerVmid: number,
+): boolean {
+  return state === 'lost' ? !isDismissed : vmid === formerVmid || !hasOwnBackup;
+}
+
+/** A token that may only watch gets an empty list of backups, but it gets the preview of a retention. */
+async function listPrunable(probe: ClusterProbe, query: { node: string; storage: string; vmid: number }) {
+  const { api } = probe;
+  const permissions = await probe.privileges();
+  if (permissions !== null && canSeeBackups(permissions, query.storage, query.vmid)) {
+    const volumes = await pveApi.storageContent.readAll(
+      api,
+      { ...query, content: 'backup' },
+      backupReadTimeoutMs,
+    );
+    return volumes.filter((volume) => volume.protected !== true && standardEnding.test(volume.volid));
+  }
+  const marks = await pveApi.prunePreview.readAll(
+    api,
+    { ...query, 'prune-backups': 'keep-last=1' },
+    backupReadTimeoutMs,
+  );
+  return marks.filter(({ mark }) => mark === 'keep' || mark === 'remove');
+}

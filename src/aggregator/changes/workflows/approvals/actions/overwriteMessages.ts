@@ -1,0 +1,57 @@
+import {
+  defineFindings,
+  informs,
+  losesData,
+  outage,
+  weakens,
+} from '../../../../../contract/findingCatalog.ts';
+
+/** Blockers, side effects and results of a restore over an existing guest. */
+export const overwriteMessages = defineFindings('overwrite', {
+  label: 'restore',
+  notOverwritten: 'The guest was not overwritten.',
+  backupChanged:
+    'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
+
+  excludedVolumeDeleted: losesData(
+    'Not in backup',
+    '{key} will be deleted for good',
+    '{key} ({volume}) is not in the backup and will be deleted with all its data.',
+  ),
+  excludedDiskDetached: weakens(
+    'Not in backup',
+    '{key} will be detached',
+    '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',
+  ),
+  diskReplaced: informs(
+    'Disk',
+    '{key} will be replaced',
+    '{key} ({volume}) will be deleted and restored from the backup.',
+  ),
+  diskRestoredToOtherStorage: informs(
+    'Disk',
+    '{key} will be replaced on {storage}',
+    '{key} ({volume}) will be deleted and restored to a different storage ({storage}).',
+  ),
+  snapshotsDeleted: losesData(
+    'Snapshots',
+    '{count} {count:snapshot|snapshots} will be deleted',
+    '{count} {count:snapshot|snapshots} will be deleted: {names}.',
+  ),
+  staysStopped: informs('Power', 'Stays off', 'The guest is stopped and will stay off.'),
+  mustBeStopped: outage(
+    'Downtime',
+    'Must be shut down, and stays off',
+    'The guest must be shut down before the request is executed. It will stay off afterward.',
+  ),
+  otherSettingsReplaced: informs(
+    'Also replaced',
+    'Notes, pending changes and firewall rules',
+    'Pending changes will be discarded, and the notes will be replaced. If the backup contains firewall rules, they will replace the current rules.',
+  ),
+
+  guestRemoved:
+    'The restore failed: {error}. Proxmox removed {guest}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',
+  disksLost:
+    'The restore failed: {error}. Proxmox had already deleted the disks and settings of {guest}. Check the task log, then restore another backup.',
+});

@@ -1,0 +1,57 @@
+import { groupBy } from '../../../../base/groupBy.ts';
+import { changesHaConfig } from '../../../../contract/operate/consequences.ts';
+import { previewConsequences } from '../../checks/consequences/previewConsequences.ts';
+import type { PreviewContext, ProposedGuest } from '../../checks/consequences/proposal.ts';
+import { mostSevere } from '../../checks/feasibility/findings.ts';
+import type { CheckedEntry } from '../../checks/findings/checkResult.ts';
+import type { PreparedChange } from '../../checks/settings/preparedChange.ts';
+import type { DocumentOperations } from './documentOperations.ts';
+
+/** Adds the preview of consequences to the verdicts on a document. */
+
+/**
+ * Shows each consequence with the entry of its guest, or else with the last entry that can have caused it.
+ *
+ * @param prepared the changes to the guests, by index.
+ */
+export async function withConsequences(
+  { verdicts, steps }: DocumentOperations,
+  prepared: readonly PreparedChange[],
+  context: PreviewContext,
+): Promise<readonly CheckedEntry[]> {
+  const changing = verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
+  const guests = changing.flatMap((verdict) => toProposedGuests(verdict, prepared[verdict.index]));
+  const deletedVmids = changing.flatMap(({ op, vmid }) => (op === 'delete' ? (vmid ?? []) : []));
+  const keeping = changing.filter(({ index }) => prepared[index]?.keepsReplicas);
+  const deletedReplicas = new Map(keeping.map(({ vmid }) => [vmid ?? 0, []]));
+  const preview = await previewConsequences({ guests, steps, deletedVmids, deletedReplicas }, context);
+  const haVmids = new Set(steps.filter(changesHaConfig).map(({ vmid }) => vmid ?? null));
+  const fallback =
+    changing.findLast(({ vmid }) => haVmids.has(vmid)) ?? changing.findLast(({ op }) => op !== 'delete');
+  const byVmid = new Map(changing.map((verdict) => [verdict.vmid, verdict]));
+  const consequences = groupBy(preview.consequences, ({ vmid }) => byVmid.get(vmid) ?? fallback);
+  const effects = groupBy(preview.ha, ({ id }) => byVmid.get(Number(id.split(':')[1])) ?? fallback);
+  return verdicts.map((verdict) => {
+    const added = (consequences.get(verdict) ?? []).map(({ topic: _topic, job: _job, vmid, ...finding }) =>
+      vmid === verdict.vmid ? finding : { ...finding, field: null },
+    );
+    const findings = [...verdict.findings, ...added];
+    const worst = added.length === 0 ? null : mostSevere(findings);
+    return {
+      ...verdict,
+      ...(worst !== null && { verdict: worst.verdict, reason: worst.code, message: worst.message }),
+      findings,
+      ha: effects.get(verdict) ?? (haVmids.has(verdict.vmid) ? [] : verdict.ha),
+    };
+  });
+}
+
+function toProposedGuests(
+  { op, kind, vmid, name, node }: CheckedEntry,
+  prepared: PreparedChange | undefined,
+): ProposedGuest[] {
+  if (kind === 'unknown' || vmid === null || node === null) return [];
+  const guest = { vmid, kind, name, node: prepared?.relocation?.node ?? node };
+  if (prepared?.plannedConfig === undefined) return op === 'create' ? [{ ...guest, config: null }] : [];
+  return [{ ...guest, config: prepared.plannedConfig, sourceConfig: prepared.sourceConfig }];
+}

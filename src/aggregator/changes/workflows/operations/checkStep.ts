@@ -1,0 +1,297 @@
+import type { Clock } from '../../../../base/clock.ts';
+import { forEachBounded } from '../../../../base/forEachBounded.ts';
+import { redactText } from '../../../../base/redact.ts';
+import { permissionParams } from '../../../../contract/access/permissionMessages.ts';
+import { type Finding, worstFirst } from '../../../../contract/finding.ts';
+import {
+  about,
+  distinct,
+  type ExplainedFinding,
+  explanationsOf,
+} from '../../../../contract/findingCatalog.ts';
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
+import { riskNotAccepted } from '../../../../contract/operate/nodeOperations.ts';
+import type { OperationStep, StepCheck } from '../../../../contract/operate/operationRoutes.ts';
+import type { OperationName } from '../../../../contract/operate/operations.ts';
+import { cliCommandOf, effectsOf, operations } from '../../../../contract/operate/operations.ts';
+import { blockerMessage, operationBlocker } from '../../../../contract/operate/preconditions.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { readObject } from '../../../../pve/values.ts';
+import type { Previewer } from '../../checks/consequences/proposal.ts';
+import { effectStopWarnings } from '../../checks/feasibility/stopWarnings.ts';
+import { toRiskFinding } from '../../checks/findings/outageRiskFindings.ts';
+import { guardEffects } from '../../checks/guards/guardEffects.ts';
+import { decideOutage, describeRisks, outageOf } from '../../checks/guards/nodes/outageGuard.ts';
+import { outageMessages } from '../../checks/guards/nodes/outageMessages.ts';
+import type { RetryOnStoreOutage } from '../../execution/runs/storeRetry.ts';
+import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
+import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
+import { type Membership, readMembership } from '../../facts/cluster/membership.ts';
+import type { ClusterApi, IntentCluster } from '../../facts/clusterAccess.ts';
+import { adviceForFailedRead } from '../../facts/clusterUnreadable.ts';
+import type { IntentActor } from '../../facts/intentActor.ts';
+import { type ReadIntentSettings, writeBlocker } from '../../facts/intentSettings.ts';
+import { findPrivilegeBlocker } from './accessFindings.ts';
+import { describeRefusal } from './describeRefusal.ts';
+import { guardHaMoves } from './guardHaMoves.ts';
+import { NodeOfflineError, readGuestSubject } from './guestSubject.ts';
+import { readMainEffects, subjectOf } from './mainEffects.ts';
+import type { Operation, StepBlocker } from './operation.ts';
+import { noOpResult } from './operationResults.ts';
+import { operationStepMessages } from './operationStepMessages.ts';
+import { hasRootCommand } from './rootCommand/pveshLine.ts';
+import { rootCommandMessages } from './rootCommand/rootCommandMessages.ts';
+import type { Subject, SubjectRef } from './subject.ts';
+
+/** Checks the preconditions of operations against the live cluster. */
+
+/** An operation with its subject and options. */
+export interface ParsedStep {
+  readonly name: OperationName;
+  readonly operation: Operation<Subject, unknown>;
+  /** The operation's options; `undefined` if not chosen yet, which skips the checks that depend on them. */
+  readonly options: unknown;
+  readonly subject: SubjectRef;
+  /** The name that the subject must have; `null` to skip this check. */
+  readonly expectedName: string | null;
+}
+
+export interface CheckOptions {
+  readonly cluster: IntentCluster;
+  readonly actor: IntentActor;
+  readonly clock: Clock;
+  readonly settings: ReadIntentSettings;
+  readonly withStoreRetry: RetryOnStoreOutage;
+  /** Absent without a store. */
+  readonly preview?: Previewer | undefined;
+}
+
+/** A step that may be sent. */
+interface CheckedStep {
+  readonly subject: Subject;
+  /** The warnings of the rules that could not check it. */
+  readonly unchecked: readonly ExplainedFinding[];
+}
+
+/** Why a step is not sent: it cannot work, or there is nothing to do. */
+export interface StepRejection {
+  readonly status: 'failed' | 'skipped';
+  readonly reason: string;
+  readonly message: string;
+  /** The subject, if it was read before the step was rejected. */
+  readonly rejectedSubject?: Subject;
+  readonly retryOptions?: StepBlocker['retryOptions'];
+}
+
+/** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
+export async function checkStep(
+  step: ParsedStep,
+  checkOptions: CheckOptions,
+): Promise<CheckedStep | StepRejection> {
+  const { cluster, actor, settings, withStoreRetry, preview } = checkOptions;
+  const { operation, options, expectedName } = step;
+  const unchecked: ExplainedFinding[] = [];
+  const api: ClusterApi = {
+    ...cluster.api,
+    unchecked,
+    readWorkInProgress: () => withStoreRetry(async () => cluster.api.readWorkInProgress?.() ?? null),
+  };
+  const [currentActor, currentSettings] = await withStoreRetry(() =>
+    Promise.all([actor.refresh(), settings()]),
+  );
+  if (currentActor === null)
+    return rejectStep('key_revoked', operationStepMessages.keyRevoked({ actor: actor.actor }));
+  if (!currentActor.has(operations[step.name].permission))
+    return rejectStep(
+      'permission_missing',
+      operationStepMessages.permissionMissing({
+        actor: actor.actor,
+        ...permissionParams(operations[step.name].permission),
+      }),
+    );
+  const readOnlyBlocker = writeBlocker(currentSettings, cluster);
+  if (readOnlyBlocker !== null) return rejectStep(readOnlyBlocker.code, readOnlyBlocker.message);
+  const target = {
+    subject: operation.subjectKind.label(step.subject) ?? operationStepMessages.unnamedSubject(),
+    cluster: cluster.key,
+  };
+  try {
+    const probe = new ClusterProbe(api);
+    const membershipPromise = readMembership(api);
+    const isOffline = async (node: string): Promise<boolean> =>
+      (await membershipPromise).offlineNodes.has(node);
+    const [membership, subject] = await Promise.all([
+      membershipPromise,
+      operation.subjectKind.read(api, step.subject, isOffline),
+      probe.privileges(),
+    ]);
+    if (subject === null)
+      return rejectStep(reasonCodes.guestDeleted, operationStepMessages.subjectNotFound(target));
+    const permission = operation.extraPermission?.(subject);
+    if (permission !== undefined && !currentActor.has(permission))
+      return rejectStep(
+        'permission_missing',
+        operationStepMessages.permissionMissing({ actor: actor.actor, ...permissionParams(permission) }),
+      );
+    if (expectedName !== null && !(await hasName(subject, expectedName, api)))
+      return rejectStep(
+        'guest_renamed',
+        subject.name === null
+          ? operationStepMessages.nameRemoved({ ...target, expected: expectedName })
+          : operationStepMessages.renamed({ ...target, name: subject.name, expected: expectedName }),
+        operationStepMessages.confirmIdentity(),
+      );
+    if (options !== undefined && (await operation.isInDesiredState(subject, options, api, null)))
+      return {
+        ...noOpResult(operation, subject, options),
+        status: 'skipped',
+        reason: reasonCodes.alreadyInState,
+        rejectedSubject: subject,
+      };
+    const hasOptions = options !== undefined || Object.keys(operations[step.name].options).length === 0;
+    const effects = hasOptions ? effectsOf(step.name, options) : [];
+    const blocker =
+      (await commonBlocker(step, subject, membership, api, probe)) ??
+      (options === undefined ? null : await operation.blocker(subject, options, api, cluster.users)) ??
+      (await withStoreRetry(() => guardEffects(effects, subject, probe))) ??
+      (hasOptions
+        ? await guardHaMoves(toRequestStep(step), subject, probe, { cluster: { ...cluster, api }, preview })
+        : null);
+    if (blocker === null) return { subject, unchecked: distinct(unchecked) };
+    const offersRoot =
+      blocker.code === 'token_lacks_privilege' &&
+      !api.forRoot &&
+      hasRootCommand(operation) &&
+      'summary' in operations[step.name].cli;
+    const nextStep = offersRoot ? await adviseRootCommand(step, checkOptions) : undefined;
+    return {
+      ...rejectStep(blocker.code, blocker.message, nextStep),
+      rejectedSubject: subject,
+      retryOptions: blocker.retryOptions,
+    };
+  } catch (error) {
+    if (error instanceof NodeOfflineError)
+      return rejectStep(
+        'node_offline',
+        blockerMessage({ code: 'node_offline', node: error.node }, step.subject),
+      );
+    if (!(error instanceof HttpFailure)) throw error;
+    return rejectStep(
+      'cluster_unreachable',
+      operationStepMessages.subjectUnreadable({ ...target, error: error.message }),
+      adviceForFailedRead(error),
+    );
+  }
+}
+
+/** Offers the command for `root`, or else says what refuses that too. */
+async function adviseRootCommand(step: ParsedStep, options: CheckOptions): Promise<string | undefined> {
+  const api = { ...options.cluster.api, forRoot: { unchecked: [] } };
+  const checked = await checkStep(step, { ...options, cluster: { ...options.cluster, api } });
+  if ('subject' in checked) return rootCommandMessages.available({ name: cliCommandOf(step.name) });
+  // Some checks, such as that of a migration, need the missing privilege themselves.
+  return checked.reason === 'cluster_unreachable' ? undefined : describeRefusal(checked);
+}
+
+function toRequestStep({ name: operation, subject: { vmid, name }, options }: ParsedStep): OperationStep {
+  return { operation, ...(vmid !== null && { vmid }), name, options: { ...readObject(options) } };
+}
+
+/** The name of an HA resource comes from the resource list, which lacks that of a new guest for some seconds. */
+async function hasName({ name, vmid }: Subject, expected: string, api: ClusterApi): Promise<boolean> {
+  if (name === expected) return true;
+  return vmid !== null && (await orNull(readGuestSubject(api, vmid)))?.name === expected;
+}
+
+const maxConcurrentChecks = 4;
+
+/** Checks steps independently of each other, and returns the results in their order. */
+export async function checkSteps(steps: readonly ParsedStep[], options: CheckOptions): Promise<StepCheck[]> {
+  const results: StepCheck[] = [];
+  const probe = new ClusterProbe(options.cluster.api);
+  await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
+    results[index] = await toStepCheck(step, await checkStep(step, options), options, probe);
+  });
+  return results;
+}
+
+/** Returns the result of a check. If the preconditions hold, it has the step's risks and side effects. */
+export async function toStepCheck(
+  { name, operation, options }: ParsedStep,
+  checked: CheckedStep | StepRejection,
+  checkOptions: CheckOptions,
+  probe: ClusterProbe,
+): Promise<StepCheck> {
+  if (!('subject' in checked))
+    return {
+      verdict: checked.status === 'failed' ? 'refused' : 'skipped',
+      reason: checked.reason,
+      message: redactText(describeRefusal(checked)),
+      ...(checked.retryOptions && { retry_options: checked.retryOptions }),
+    };
+  const { subject, unchecked } = checked;
+  const effects = effectsOf(name, options);
+  const [stops, own, main] = await Promise.all([
+    orNull(effectStopWarnings(probe, effects, subject)),
+    operation.findings && orNull(operation.findings(subject, probe.api, options, probe)),
+    orNull(readMainEffects(name, subject, options, probe)),
+  ]);
+  const unread = [stops, own, main].includes(null) ? [rootCommandMessages.notesUnread.finding()] : [];
+  if (stops === null || own === null) probe.api.forRoot?.unchecked.push(...unread);
+  const found = distinct([...(stops ?? []), ...(own ?? []), ...unchecked]);
+  const notes = explanationsOf(found);
+  // A guest that stays down, or a risk for the cluster, is worse than the outage that the user has asked for.
+  const rank = (risks: readonly Finding[]): Finding[] =>
+    worstFirst(
+      about(subjectOf(name, subject, options), [
+        ...risks,
+        ...(stops ?? []),
+        ...(main ?? []),
+        ...found.slice(stops?.length),
+        ...unread,
+      ]),
+    );
+  const ready: StepCheck = {
+    verdict: 'ready',
+    reason: null,
+    message: null,
+    ...((notes.length > 0 || (own != null && subject.vmid === null)) && { notes }),
+    ...(stops?.[0] && { stop_risk: stops[0].rank === 'loses_data' ? 'loses_data' : 'stays_down' }),
+    ranked_findings: rank([]),
+  };
+  const outage = options === undefined ? undefined : outageOf(effects, subject.node);
+  if (outage === undefined) return { ...ready, message: notes.join(' ') || null };
+  const { risks, isEnforced, refusal } = await decideOutage(outage, checkOptions);
+  ready.ranked_findings = rank(risks.map(toRiskFinding));
+  if (refusal !== null)
+    return { ...ready, risks, verdict: 'refused', reason: riskNotAccepted, message: refusal };
+  if (isEnforced || risks.length === 0) return { ...ready, risks };
+  const message = outageMessages.willProceed({ risks: describeRisks(risks) });
+  return { ...ready, risks, reason: riskNotAccepted, message };
+}
+
+/** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */
+async function commonBlocker(
+  { name, operation, options }: ParsedStep,
+  subject: Subject,
+  { isQuorate }: Membership,
+  api: ClusterApi,
+  probe: ClusterProbe,
+): Promise<StepBlocker | null> {
+  const blocker = operationBlocker(name, {
+    isQuorate,
+    ...(await operation.subjectKind.conditions?.(subject, api)),
+  });
+  if (blocker !== null) return { code: blocker.code, message: blockerMessage(blocker, subject) };
+  return findPrivilegeBlocker(name, subject, options, probe);
+}
+
+function rejectStep(reason: string, cause: string, nextStep?: string): StepRejection {
+  const message = [
+    cause,
+    changeServiceMessages.stepChangedNothing(),
+    ...(nextStep === undefined ? [] : [nextStep]),
+  ].join(' ');
+  return { status: 'failed', reason, message };
+}

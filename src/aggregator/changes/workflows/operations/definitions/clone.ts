@@ -1,0 +1,113 @@
+import { guestLabel } from '../../../../../contract/guestName.ts';
+import { reasonCodes } from '../../../../../contract/intent/reasonCodes.ts';
+import { clone as declaration } from '../../../../../contract/operate/guest/clone.ts';
+import { HttpFailure } from '../../../../../http/httpFailure.ts';
+import { guestPath } from '../../../../../pve/api/paths.ts';
+import { pveApi } from '../../../../../pve/api/pveApi.ts';
+import { cloneSourceFindings } from '../../../checks/feasibility/diskAccessFindings.ts';
+import { preflightMessages } from '../../../checks/feasibility/preflightMessages.ts';
+import { privilegeFindings } from '../../../checks/feasibility/privilegeFindings.ts';
+import { reusedVmidFindings } from '../../../checks/feasibility/reusedVmidFindings.ts';
+import { findingsIn } from '../../../checks/findings/checkResult.ts';
+import { identifyCloneTask } from '../../../execution/tasks/cloneTask.ts';
+import { ClusterProbe, readGuestConfig } from '../../../facts/cluster/clusterProbe.ts';
+import { isVmidFree } from '../../../facts/cluster/vmidAvailability.ts';
+import type { ClusterApi } from '../../../facts/clusterAccess.ts';
+import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
+import { guestStepMessages } from '../guestStepMessages.ts';
+import type { GuestSubject } from '../guestSubject.ts';
+import type { StepBlocker } from '../operation.ts';
+import { listStorages } from '../storageChoices.ts';
+
+/** The clone operation, with its live checks and its verification. */
+export const clone = guestOperation(declaration, {
+  cancelHint: guestStepMessages.cloneCanceled(),
+
+  async isInDesiredState({ node, kind }, { name }, api, sent) {
+    if (sent === null) return false;
+    // Steps of release 0.2.0 did not store the new VMID.
+    if (sent.newVmid === null) return sent.isConfirmed;
+    if (await isVmidFree(api, sent.newVmid)) return false;
+    try {
+      const { values } = await readGuestConfig(api, node, kind, sent.newVmid);
+      return sent.isConfirmed || (values.lock === undefined && (values.name ?? values.hostname) === name);
+    } catch (error) {
+      // The token may be allowed to create a guest that it cannot read, or the VMID belongs to a guest on another node.
+      if (error instanceof HttpFailure && (error.code === 'forbidden' || error.code === 'httpError'))
+        return sent.isConfirmed;
+      throw error;
+    }
+  },
+
+  identify: async (upids, { node, kind }, _options, api, { newVmid }) =>
+    newVmid === null ? null : identifyCloneTask(api, { node, kind, vmid: newVmid }, upids),
+
+  async blocker(guest, options, api) {
+    const { linked, pool, storage } = options;
+    const { node, kind, vmid } = guest;
+    const stateBlocker = applicabilityBlocker(declaration, guest);
+    if (stateBlocker !== null) return stateBlocker;
+    if (linked === true && !guest.isTemplate)
+      return {
+        code: reasonCodes.notATemplate,
+        message: guestStepMessages.linkedCloneNeedsTemplate({ guest: guestLabel(guest) }),
+      };
+    if (kind === 'lxc' && guest.status === 'running')
+      return {
+        code: 'guest_running',
+        message: guestStepMessages.cloneOfRunningContainer({ guest: guestLabel(guest) }),
+      };
+    const targetProblem = await targetBlocker(guest, options, api);
+    if (targetProblem !== null) return targetProblem;
+    const [{ values: existingConfig }, newid] = await Promise.all([
+      readGuestConfig(api, node, kind, vmid),
+      options.newid ?? pveApi.nextVmid.read(api),
+    ]);
+    if (guest.status !== 'stopped' && existingConfig.tpmstate0 !== undefined)
+      return { code: 'guest_running', message: preflightMessages.tpmNotClonable() };
+    const probe = new ClusterProbe(api);
+    const [diskProblem] = await cloneSourceFindings(probe, node, existingConfig);
+    if (diskProblem !== undefined) return diskProblem;
+    const path = `${guestPath(node, kind, vmid)}/clone`;
+    const call = {
+      method: 'POST',
+      path,
+      params: {
+        newid: String(newid),
+        ...(pool !== undefined && { pool }),
+        ...(storage !== undefined && { storage }),
+      },
+      existingConfig,
+    } as const;
+    const [missingPrivilege = null] = await privilegeFindings(kind, [call], probe);
+    return missingPrivilege;
+  },
+
+  async findings(_guest, _api, options, probe) {
+    if (options?.newid === undefined) return [];
+    return findingsIn(reusedVmidFindings(Number(options.newid), await probe.backedUpVmids()));
+  },
+  extraParams: async (_guest, { newid }, { reserveVmid }) => ({
+    newid: await reserveVmid(newid === undefined ? undefined : Number(newid)),
+  }),
+});
+
+async function targetBlocker(
+  { node, kind }: GuestSubject,
+  {
+    newid,
+    storage,
+    linked,
+  }: { readonly newid?: string; readonly storage?: string; readonly linked?: boolean },
+  api: ClusterApi,
+): Promise<StepBlocker | null> {
+  if (newid !== undefined && !(await isVmidFree(api, Number(newid))))
+    return { code: 'vmid_taken', message: guestStepMessages.cloneVmidTaken({ vmid: newid }) };
+  if (storage === undefined) return null;
+  const code = 'storage_not_allowed';
+  if (linked === true) return { code, message: guestStepMessages.linkedCloneStorage() };
+  const { choices } = await listStorages(api, node, kind === 'lxc' ? 'rootdir' : 'images');
+  return choices.some(({ value }) => value === storage)
+    ? null
+    : { code, message: guestStepMessages.storageNotForDisks({ node, storage }) };
+}

@@ -1,0 +1,98 @@
+import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
+import { parseNics } from '../../../../pve/guestConfig.ts';
+import { withBridges } from '../../execution/guestCalls/restoreCall.ts';
+import type { OrderedStep } from '../operations/queueOperations.ts';
+import { type PlacedDraft, startupOf } from './planContext.ts';
+
+/** Turns the guests of a plan into the steps of one run. */
+
+/** Whether an existing copy needs no further step. */
+export function isFinished(draft: PlacedDraft): boolean {
+  return draft.existing !== undefined && draft.settings.length + startSteps(draft).length === 0;
+}
+
+/** Returns one test restore for each guest. */
+export function drillSteps(drafts: readonly PlacedDraft[], isForeign: boolean): OrderedStep[] {
+  return drafts.map((draft) => {
+    const { vmid, node, storage, bridges } = draft.placement;
+    const { order, delayMs } = startupOf(draft);
+    const options = {
+      backup: draft.backup.listEntry.volume,
+      ...(storage !== null && { storage }),
+      bridges,
+      foreign: isForeign,
+      drill: { start: draft.start, order, delay_seconds: delayMs / 1000 },
+    };
+    return { operation: 'test_restore', vmid, node, options };
+  });
+}
+
+/**
+ * Returns the steps of a recovery. A step that waits occupies a worker, so each start comes some restores after its own.
+ * The run itself makes every step depend on the restore of its guest.
+ */
+export function recoverySteps(drafts: readonly PlacedDraft[], concurrency: number): OrderedStep[] {
+  const steps: OrderedStep[] = [];
+  const lastSteps = new Map<PlacedDraft, number[]>();
+  const append = (chain: readonly OrderedStep[], first: readonly number[] = []): number[] =>
+    chain.reduce((previous, step) => [steps.push({ ...step, depends_on: previous }) - 1], [...first]);
+  const groups = new Map<number, NonNullable<OrderedStep['after']>>();
+  for (let index = 0; index < drafts.length + concurrency; index += 1) {
+    const draft = drafts[index - concurrency];
+    if (draft !== undefined) {
+      const { order, delayMs } = startupOf(draft);
+      const after = [...groups].findLast(([other]) => other < order)?.[1];
+      const chain = startSteps(draft).map((step) => (step.operation === 'start' ? { ...step, after } : step));
+      lastSteps.set(draft, append(chain));
+      if (chain.at(-1)?.operation === 'start')
+        groups.set(order, [
+          ...(groups.get(order) ?? []),
+          { step: steps.length - 1, ...(delayMs > 0 && { delayMs }) },
+        ]);
+    }
+    const next = drafts[index];
+    if (next !== undefined && next.existing === undefined) steps.push(restoreStep(next));
+  }
+  const rules: OperationStep[] = [];
+  for (const draft of drafts)
+    for (const { steps: chain } of draft.settings)
+      if (chain.at(-1)?.vmid === undefined) rules.push(...chain);
+      // A guest whose start was refused must not be started by its node or by HA.
+      else append(chain, lastSteps.get(draft));
+  let after = steps.flatMap(({ operation }, step) => (operation === 'add_to_ha' ? { step } : []));
+  for (const rule of rules) after = [{ step: steps.push({ ...rule, after }) - 1 }];
+  return steps;
+}
+
+function restoreStep({ guest, backup, placement: { vmid, node, storage } }: PlacedDraft): OperationStep {
+  const options = {
+    backup: backup.listEntry.volume,
+    keep_mac_addresses: true,
+    ...(storage !== null && { storage }),
+    ...(guest.choices.skip_bind_mounts === true && { skip_bind_mounts: true }),
+  };
+  return { operation: 'restore', vmid, node, options };
+}
+
+/** Returns the steps that adapt a restored guest and start it. */
+export function startSteps({
+  backup,
+  existing,
+  findings,
+  start,
+  placement: { vmid, bridges },
+}: PlacedDraft): OperationStep[] {
+  if (existing?.isRunning) return [];
+  const current = parseNics((existing ?? backup).config.values);
+  const nics = parseNics(withBridges(backup, bridges).config.values)
+    .filter(
+      ({ key, bridge }) => bridge !== null && current.some((nic) => nic.key === key && nic.bridge !== bridge),
+    )
+    .map(({ key, bridge }) => ({ key, bridge }));
+  const steps: OperationStep[] = [];
+  if (findings.some(({ code }) => code === 'iso_missing'))
+    steps.push({ operation: 'set_boot', vmid, options: { eject_missing: true } });
+  if (nics.length > 0) steps.push({ operation: 'configure', vmid, options: { nics } });
+  if (start) steps.push({ operation: 'start', vmid, name: existing?.config.name ?? null, options: {} });
+  return steps;
+}
