@@ -41,6 +41,10 @@ const acyclicFolders = [
   'src/aggregator/',
   'src/aggregator/alarms/',
   'src/aggregator/changes/',
+  'src/aggregator/changes/facts/',
+  'src/aggregator/changes/execution/',
+  'src/aggregator/changes/checks/',
+  'src/aggregator/changes/workflows/',
   'src/aggregator/collect/',
   'src/domain/',
   'src/ui/',
@@ -66,6 +70,12 @@ const collectLevels: readonly (readonly string[])[] = [
   ],
   ['backupServers', 'details', 'hardware', 'history', 'updates'],
 ];
+
+/** The levels of each folder that has them, from the bottom. */
+const levels: Readonly<Record<string, readonly (readonly string[])[]>> = {
+  collect: collectLevels,
+  changes: [['facts'], ['execution'], ['checks'], ['workflows']],
+};
 
 /** Returns the static and dynamic imports of a source file. */
 export function importsOf(file: string, source: string): Import[] {
@@ -107,14 +117,16 @@ function violationOf({ file, target }: Import): string[] {
 }
 
 function levelViolationOf({ file, target }: Import): string[] {
-  const [from, to] = [file, target].map((name) => {
-    const folder = /^src\/aggregator\/collect\/([^/]+)\//.exec(name)?.[1];
-    return folder === undefined ? undefined : collectLevels.findIndex((level) => level.includes(folder));
+  return Object.entries(levels).flatMap(([parent, folders]) => {
+    const [from, to] = [file, target].map((name) => {
+      const folder = new RegExp(`^src/aggregator/${parent}/([^/]+)/`).exec(name)?.[1];
+      return folder === undefined ? undefined : folders.findIndex((level) => level.includes(folder));
+    });
+    if (to === -1) return [`The folder of ${target} has no level. Add it to the levels of ${parent}.`];
+    return from !== undefined && to !== undefined && to > from
+      ? [`${file} imports ${target}, which is on a higher level of ${parent}.`]
+      : [];
   });
-  if (to === -1) return [`The folder of ${target} has no level. Add it to collectLevels.`];
-  return from !== undefined && to !== undefined && to > from
-    ? [`${file} imports ${target}, which is on a higher level of collect.`]
-    : [];
 }
 
 function cyclesIn(folder: string, imports: readonly Import[]): string[] {

@@ -20,6 +20,12 @@ describe('the import rules', () => {
       assert.equal(violations({ 'src/domain/model/a.ts': source }), 1);
     });
 
+  it('keep the checks of a change independent of its workflows', () => {
+    assert.equal(violations({ 'src/aggregator/changes/checks/a.ts': "import '../facts/a.ts';" }), 0);
+    assert.equal(violations({ 'src/aggregator/changes/checks/a.ts': "import '../workflows/a.ts';" }), 1);
+    assert.equal(violations({ 'src/aggregator/changes/checks/a.ts': "import '../unlisted/a.ts';" }), 1);
+  });
+
   it("keep the collector's mechanisms independent of its subjects", () => {
     assert.equal(violations({ 'src/aggregator/collect/nodes/a.ts': "import '../rounds/a.ts';" }), 0);
     assert.equal(violations({ 'src/aggregator/collect/rounds/a.ts': "import '../nodes/a.ts';" }), 1);
