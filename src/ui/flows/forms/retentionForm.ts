@@ -109,7 +109,12 @@ export function planJobRequest(
       const isSubmitted = await submitDraft(context, access, declaration.title, {
         hasSameSubject: ({ action, name }) => action === subject.action && name === subject.name,
         preview: async () =>
-          requestPreviewSchema.parse({ ...subject, blocker: preview.blocker, retention: preview }),
+          requestPreviewSchema.parse({
+            ...subject,
+            blocker: preview.blocker,
+            retention: preview,
+            ranked_findings: preview.ranked_findings,
+          }),
         create: (intent, reason) =>
           intent.call(intentRoutes.createRetentionRequest, {
             body: { cluster, change, reason },
