@@ -31,8 +31,8 @@ const destroySymbol = /\bsendDestroy\b/;
 /** Matches ways to obtain a symbol without naming it. */
 const symbolReflection = /\b(getOwnPropertySymbols|getOwnPropertyDescriptors|ownKeys)\b/;
 const forwardingFiles = [
-  'aggregator/config/createReaders.ts',
   'aggregator/collect/endpoints/endpointSet.ts',
+  'aggregator/config/createReaders.ts',
   'pve/pveClient.ts',
 ];
 
@@ -147,9 +147,9 @@ describe('the ability to destroy a guest', () => {
     for (const file of forwardingFiles) assert.ok(filesWith(destroySymbol).includes(file), file);
     // Any other route to a destroy would have to name this type or the HTTP method.
     assert.deepEqual(filesWith(/\bPve(DeleteClient|Endpoint)\b/), [
-      'aggregator/changes/facts/clusterAccess.ts',
       'aggregator/changes/execution/irreversible/destroyLxc.ts',
       'aggregator/changes/execution/irreversible/destroyQemu.ts',
+      'aggregator/changes/facts/clusterAccess.ts',
       'aggregator/collect/endpoints/endpointSet.ts',
       'aggregator/config/createReaders.ts',
       'pve/pveClient.ts',
@@ -176,13 +176,6 @@ describe('the ability to destroy a guest', () => {
         /\bdestroy(Qemu|Lxc)\b|\bsend(Rollback|Overwrite|JobChange)\b|\bdelete(Volume|DetachedDisk)\(|\bremoveReplicationJob\(/,
       ),
       [
-        'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
-        'aggregator/changes/workflows/approvals/actions/namedReplicas.ts',
-        'aggregator/changes/workflows/approvals/actions/overwriteGuest.ts',
-        'aggregator/changes/workflows/approvals/actions/removeReplica.ts',
-        'aggregator/changes/workflows/approvals/actions/rollBackGuest.ts',
-        'aggregator/changes/workflows/approvals/jobExecution.ts',
-        'aggregator/changes/workflows/approvals/volumeExecution.ts',
         'aggregator/changes/execution/irreversible/deleteVolume.ts',
         'aggregator/changes/execution/irreversible/destroyLxc.ts',
         'aggregator/changes/execution/irreversible/destroyQemu.ts',
@@ -190,15 +183,22 @@ describe('the ability to destroy a guest', () => {
         'aggregator/changes/execution/irreversible/sendJobChange.ts',
         'aggregator/changes/execution/irreversible/sendOverwrite.ts',
         'aggregator/changes/execution/irreversible/sendRollback.ts',
+        'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/namedReplicas.ts',
+        'aggregator/changes/workflows/approvals/actions/overwriteGuest.ts',
+        'aggregator/changes/workflows/approvals/actions/removeReplica.ts',
+        'aggregator/changes/workflows/approvals/actions/rollBackGuest.ts',
+        'aggregator/changes/workflows/approvals/jobExecution.ts',
+        'aggregator/changes/workflows/approvals/volumeExecution.ts',
       ],
     );
     assert.deepEqual(filesWith(/(?<!readonly )\bdeleteClient\b(?!:)/), [
-      'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
-      'aggregator/changes/workflows/approvals/volumeExecution.ts',
       'aggregator/changes/execution/irreversible/deleteVolume.ts',
       'aggregator/changes/execution/irreversible/destroyLxc.ts',
       'aggregator/changes/execution/irreversible/destroyQemu.ts',
       'aggregator/changes/execution/irreversible/removeReplicationJob.ts',
+      'aggregator/changes/workflows/approvals/actions/destroyGuest.ts',
+      'aggregator/changes/workflows/approvals/volumeExecution.ts',
       'aggregator/changes/workflows/operations/sendDelete.ts',
     ]);
     assert.deepEqual(

@@ -17,9 +17,9 @@ export type OwnedVolume = RequestVolume & { readonly owner: NamedGuest | null };
 /** Returns the guest in a backup, whose VMID another guest may have now; `null` for another volume, or if it is unreadable. */
 export async function readBackupOwner(scan: StorageScan, volume: string): Promise<NamedGuest | null> {
   const row = scan.volumes.find(({ volid }) => volid === volume);
-  const archive = row && toArchive(row);
-  const identity = archive && (await orNull(scan.owners.identityIn(archive)));
-  return archive && identity ? { kind: archive.kind, vmid: archive.vmid, name: identity.name } : null;
+  const backup = row && toArchive(row);
+  const identity = backup && (await orNull(scan.owners.identityIn(backup)));
+  return backup && identity ? { kind: backup.kind, vmid: backup.vmid, name: identity.name } : null;
 }
 
 /** Any other disk is of a guest that is gone, whose VMID another guest may have now. */
