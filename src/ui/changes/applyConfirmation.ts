@@ -89,10 +89,14 @@ export function applyConfirmation(
 ): Confirmation {
   const counts = countVerdicts(plan.verdicts);
   const count = countChanges(counts);
+  const changes = plan.verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
   return withPreview(applyPrompt(plan, cluster, level, expiresInMs, displayName), {
     title: changeTextMessages.applyQuestion({ count, cluster: plainText(displayName, 60) }),
     subtitle: countsSummary({ ...counts, warnings: 0 }),
-    preview: toPreview(planFindings(plan.verdicts), { vmids: [] }),
+    preview: toPreview(planFindings(plan.verdicts), {
+      vmids: [],
+      notes: level === 'open' ? [] : changes.map(changeLine),
+    }),
     // A newer server has a finding for that.
     remarks: plan.verdicts.some(({ op, ranked_findings }) => op === 'delete' && !ranked_findings)
       ? [changeTextMessages.deletionsNeedApproval()]
