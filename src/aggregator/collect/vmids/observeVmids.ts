@@ -82,7 +82,11 @@ export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObs
       event.atSeconds >= listedAtSeconds - listLagSeconds &&
       !known.some(({ upid, atSeconds }) => atSeconds > event.atSeconds || (upid && upid === event.upid));
     const guest = guests.get(vmid);
-    const endsSighting = isNews && guest !== undefined && !replaced.has(vmid) && followsGuest(known, event);
+    const endsSighting =
+      isNews &&
+      guest !== undefined &&
+      !replaced.has(vmid) &&
+      followsGuest(known, event, listedAtSeconds ?? 0);
     const sighting = endsSighting
       ? { seenSeconds: listedAtSeconds, ...(guest && !ledger.unverified.has(vmid) && { guest }) }
       : {};
@@ -156,8 +160,9 @@ export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObs
 }
 
 /** A guest can be listed before the task that has created it, which then does not end its period. */
-function followsGuest(known: readonly VmidEvent[], event: VmidEvent): boolean {
+function followsGuest(known: readonly VmidEvent[], event: VmidEvent, listedAtSeconds: number): boolean {
   const last = known.at(-1);
+  if (last?.type === 'deleted' && isArrival(event.type)) return event.atSeconds > listedAtSeconds;
   return last?.type !== 'appeared' || !isArrival(event.type) || event.atSeconds > (last.seenSeconds ?? 0) + 1;
 }
 
