@@ -1,5 +1,6 @@
 import { formatBytes } from '../../../../../base/format.ts';
 import { compareNatural } from '../../../../../base/text.ts';
+import { explanationsOf } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import { defaultReplicationSchedule } from '../../../../../contract/model/storage/replicationSchedule.ts';
 import { replicate as declaration } from '../../../../../contract/operate/guest/replication.ts';
@@ -71,7 +72,7 @@ export const replicate = guestOperation(declaration, {
 
   async extraParams(guest, { target }, { api, saveChoice }) {
     const skipped = describeSkippedDisks(await readLocalDisks(new ClusterProbe(api), guest), guest, target);
-    if (skipped.length > 0) await saveChoice({ remark: skipped.join(' ') });
+    if (skipped.length > 0) await saveChoice({ remark: explanationsOf(skipped).join(' ') });
     const used = new Set((await readJobs(api, guest)).map(({ id }) => id));
     let number = 0;
     while (used.has(`${guest.vmid}-${number}`)) number += 1;
