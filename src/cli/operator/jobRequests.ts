@@ -1,10 +1,12 @@
 import { longTimeoutMs } from '../../client/apiCaller.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type { JobChange, RetentionPreview } from '../../contract/intent/jobChange.ts';
-import { retentionLoss, retentionRows } from '../../ui/text/retentionText.ts';
+import { withPreview } from '../../ui/changes/applyConfirmation.ts';
+import { toPreview } from '../../ui/preview/toPreview.ts';
+import { ownerLabel, retentionLoss, retentionRows } from '../../ui/text/retentionText.ts';
 import { retentionViewMessages } from '../../ui/text/retentionViewMessages.ts';
 import { printNotes } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { finishRequest, printExecution, printRequest } from './approvalCommands.ts';
@@ -29,11 +31,28 @@ export async function requestJobChange(
   const isBlocked = preview.blocker !== null || options.asRoot;
   if (!isBlocked && (await finishesAtOnce(server, cluster, options)))
     return printExecution(options, await finishRequest(server, await create(), options));
-  printNotes(...describePreview(preview), ...(options.asRoot ? [messages.noRootRetention()] : []));
+  const findings = showsPreviews() && !isBlocked ? preview.ranked_findings : undefined;
+  if (findings === undefined)
+    printNotes(...describePreview(preview), ...(options.asRoot ? [messages.noRootRetention()] : []));
   if (isBlocked) return exitCodes.blocked;
-  await confirm({ kind: 'modal', title: messages.requestInstead(), detail: '', button: '' }, options);
+  await confirmRetention(messages.requestInstead(), preview, options);
   printRequest(options, await create());
   return exitCodes.incomplete;
+}
+
+/** Asks a question about a job's change. A terminal gets its preview, with each guest's counts in the details. */
+export function confirmRetention(
+  title: string,
+  preview: RetentionPreview,
+  options: CommonOptions,
+): Promise<void> {
+  const question = { kind: 'modal', title, detail: '', button: '' } as const;
+  const { ranked_findings: findings } = preview;
+  if (findings === undefined) return confirm(question, options);
+  const notes = preview.guests.map((guest) =>
+    retentionViewMessages.thinned({ guest: ownerLabel(guest), kept: guest.kept, removed: guest.removed }),
+  );
+  return confirm(withPreview(question, { preview: toPreview(findings, { notes }), button: '' }), options);
 }
 
 /** Returns the lines that say what a change will do. */

@@ -47,7 +47,7 @@ export const drainCommand = defineCommand<{ readonly allowShutdown?: string; rea
       allowed,
       options.acceptRisks ? undecidedSteps(plan).map(({ vmid }) => vmid) : [],
     );
-    const preview = drainPreview(plan);
+    const preview = drainPreview(plan, steps);
     if (options.dryRun || steps.length === 0) {
       if (preview !== null && process.stdout.isTTY && !options.json)
         printPreview(process.stdout, preview, true);

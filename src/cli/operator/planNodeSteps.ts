@@ -2,7 +2,7 @@ import { type OperationName, operations } from '../../contract/operate/operation
 import type { OptionValues } from '../../contract/operate/optionDeclarations.ts';
 import { withPreview } from '../../ui/changes/applyConfirmation.ts';
 import { downloadLines } from '../../ui/flows/downloads/downloadLines.ts';
-import { nodeShutdownLines, powerOffPreview } from '../../ui/operations/nodeShutdownText.ts';
+import { nodeShutdownEffects, powerOffPreview } from '../../ui/operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
 import { confirm, showsPreviews } from '../confirm.ts';
@@ -45,15 +45,15 @@ export async function planNodeSteps(
   if (isRefused && !given.dryRun && !given.asRoot) throw new CommandError(check.message ?? '');
   const effects =
     isRefused || check?.verdict === 'skipped'
-      ? []
+      ? { lines: [], outages: [] }
       : await withModel(server, cluster, (model, { id }) =>
-          nodeShutdownLines(model, id, node, operation, check?.risks),
+          nodeShutdownEffects(model, id, node, operation, check?.risks),
         );
   const accepted = given.acceptRisks ? [...new Set(risks.map(({ kind }) => kind))] : [];
   return {
     cluster,
     steps: [{ operation, node, options: { accept_risks: accepted } }],
-    notes: [...effects, ...notes, ...risks.map(({ text }) => text)],
+    notes: [...effects.lines, ...notes, ...risks.map(({ text }) => text)],
     hasPreview: true,
     async confirm() {
       const preview = powerOffPreview(check, effects);

@@ -3,10 +3,9 @@ import type { RetentionPreview } from '../../contract/intent/jobChange.ts';
 import { validateRetention } from '../../contract/operate/retention.ts';
 import { previewJobChange, retentionStep } from '../../ui/operations/jobChanges.ts';
 import { UsageError } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { resolveGuests } from './guestCommands.ts';
-import { describePreview, requestJobChange } from './jobRequests.ts';
+import { confirmRetention, describePreview, requestJobChange } from './jobRequests.ts';
 import { defineCommand, withRunOptions, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
@@ -49,11 +48,9 @@ export const setRetentionCommand = defineCommand<Options>(
         cluster,
         steps: [retentionStep(preview)],
         notes: preview.notes,
+        hasPreview: preview.ranked_findings !== undefined,
         async confirm() {
-          await confirm(
-            { kind: 'modal', title: messages.confirmRetention({ job }), detail: '', button: '' },
-            options,
-          );
+          await confirmRetention(messages.confirmRetention({ job }), preview, options);
           return null;
         },
       },

@@ -1,11 +1,13 @@
 import { plainText } from '../../base/text.ts';
 import type { ChangePreview } from '../../contract/changePreview.ts';
+import { about } from '../../contract/findingCatalog.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';
+import { sentenceFindings } from '../preview/releasedFindings.ts';
 import { toPreview } from '../preview/toPreview.ts';
 import { previewLines } from './consequenceText.ts';
 import { nodeImpactMessages } from './nodeImpactMessages.ts';
@@ -52,10 +54,26 @@ export function drainLines({
   ];
 }
 
-/** Returns the preview of a drain, whose details are its plan; `null` for a server without findings. */
-export function drainPreview(plan: DrainPlan): ChangePreview | null {
-  const { ranked_findings: findings, steps } = plan;
-  if (findings === undefined) return null;
+/**
+ * Returns the preview of a drain, whose details are its plan; `null` for a server without findings.
+ *
+ * @param chosen the steps that will run, if the user has already decided about the undecided guests.
+ */
+export function drainPreview(plan: DrainPlan, chosen: readonly OperationStep[] = []): ChangePreview | null {
+  const { ranked_findings: planned, steps } = plan;
+  if (planned === undefined) return null;
+  const findings = planned.flatMap((finding) => {
+    const { subject } = finding;
+    const step = undecidedSteps(plan).find(({ vmid }) => vmid === subject?.vmid);
+    const operation = step && chosen.find(({ vmid }) => vmid === step.vmid)?.operation;
+    if (step === undefined || operation === undefined || finding.explanation !== (step.reason ?? undefined))
+      return finding;
+    const text =
+      operation === 'migrate'
+        ? nodeImpactMessages.movesDespite({ reason: step.reason ?? '' })
+        : nodeImpactMessages.shutDownByChoice();
+    return about(subject, sentenceFindings('outage', [text]));
+  });
   const moves = steps.flatMap((step) =>
     step.action === 'migrate'
       ? nodeImpactMessages.guestToNode({ guest: formatGuestLabel(step), node: step.target ?? '' })

@@ -49,5 +49,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   keepsQuorum: 'The cluster will keep quorum.',
   losesQuorum:
     'The cluster will lose quorum ({votes} {votes:vote|votes} left, {needed} needed) and will not accept changes.',
+  movesDespite: 'Will be moved despite a risk. {reason}',
+  shutDownByChoice: 'Will be shut down',
   selfFence: '{nodes} will self-fence.',
 });

@@ -20,18 +20,25 @@ import { stepFindings } from './stepChecks.ts';
 /** How long a node waits for a guest without HA to shut down, unless the guest's `startup` option sets another timeout. */
 const shutdownTimeoutSeconds = 180;
 
+/** What a reboot or shutdown of a node does, as sentences. */
+export interface ShutdownEffects {
+  readonly lines: readonly string[];
+  /** What reaches beyond the node, or outlasts its absence. A preview must not collapse these. */
+  readonly outages: readonly string[];
+}
+
 /**
  * Returns the sentences that describe what a reboot or shutdown of a node does to its guests, to Ceph and to quorum.
  *
  * @param liveRisks the result of the aggregator's check, which is more recent than the model.
  */
-export function nodeShutdownLines(
+export function nodeShutdownEffects(
   model: FleetModel,
   clusterId: string,
   node: string,
   operation: OperationName,
   liveRisks?: readonly OutageRisk[],
-): string[] {
+): ShutdownEffects {
   const snapshot = clusterSnapshotOf(model, clusterId);
   const check = snapshot && checkOutage(toOutageInputs(snapshot), node);
   const risks = liveRisks ?? check?.risks ?? [];
@@ -63,7 +70,11 @@ export function nodeShutdownLines(
     quorum !== null &&
     fencing !== 'disarmed' &&
     fencing !== 'disarming';
-  return [
+  const outages = [
+    ...(predicted?.selfFence === undefined ? [] : [predicted.selfFence]),
+    ...(managed === 0 || canFailOver || quorum === null ? [] : haLines(managed, operation, canFailOver)),
+  ];
+  const lines = [
     ...cephWarnings,
     ...(hasGuests ? [] : [nodeImpactMessages.noRunningGuests()]),
     ...(hasGuests && model.cluster(clusterId)?.mode !== 'standalone'
@@ -79,14 +90,21 @@ export function nodeShutdownLines(
       ? [nodeImpactMessages.cephContinues()]
       : []),
   ];
+  return { lines, outages };
 }
 
-/** Returns the preview of powering off a node. `effects` are its details, unless the server has no findings. */
-export function powerOffPreview(check: StepCheck | undefined, effects: readonly string[]): ChangePreview {
+/** Returns the preview of powering off a node. The effects' lines are its details, unless the server has no findings. */
+export function powerOffPreview(
+  check: StepCheck | undefined,
+  { lines, outages }: ShutdownEffects,
+): ChangePreview {
   const found = stepFindings(check === undefined ? [] : [check]);
   return check?.ranked_findings === undefined
-    ? toPreview([...sentenceFindings(unrankedWarning, effects), ...found], { vmids: [] })
-    : toPreview(found, { vmids: [], notes: effects });
+    ? toPreview([...sentenceFindings(unrankedWarning, lines), ...found], { vmids: [] })
+    : toPreview([...found.slice(0, 1), ...sentenceFindings('outage', outages), ...found.slice(1)], {
+        vmids: [],
+        notes: lines,
+      });
 }
 
 /** The extension does not know the datacenter's shutdown policy, so this describes the default, `conditional`. */
@@ -105,7 +123,7 @@ function predictQuorum(
   model: FleetModel,
   clusterId: string,
   node: string,
-): { readonly remainsQuorate: boolean | null; readonly text: string } | null {
+): { readonly remainsQuorate: boolean | null; readonly text: string; readonly selfFence?: string } | null {
   const snapshot = clusterSnapshotOf(model, clusterId);
   if (snapshot?.cluster.mode === 'standalone') return null;
   if (snapshot?.cluster.quorum.state === 'notQuorate')
@@ -122,11 +140,7 @@ function predictQuorum(
       ? []
       : [...quorumLoss(snapshot, offlineNodes).selfFencingNodes].map((name) => nameText(name));
   const loss = nodeImpactMessages.losesQuorum({ votes: votesAfter ?? 0, needed: String(neededVotes) });
-  return {
-    remainsQuorate,
-    text:
-      selfFencingNames.length === 0
-        ? loss
-        : `${loss} ${nodeImpactMessages.selfFence({ nodes: selfFencingNames.join(', ') })}`,
-  };
+  if (selfFencingNames.length === 0) return { remainsQuorate, text: loss };
+  const selfFence = nodeImpactMessages.selfFence({ nodes: selfFencingNames.join(', ') });
+  return { remainsQuorate, text: `${loss} ${selfFence}`, selfFence };
 }

@@ -43,6 +43,6 @@ export const approvalCommandMessages = defineMessages('approvalCommand', {
   notShutDown: 'The request was withdrawn because the guest was not shut down. {reason}',
   changedSinceConfirmation:
     'Nothing was done because {guest} changed while you were confirming. Run the command again.',
-  withdrawn: 'Withdrawn because it could not be executed',
+  withdrawn: 'Withdrawn by its requester',
   guestUnknown: 'Proxmox did not report the node and type of this guest. Refresh the view.',
 });

@@ -16,7 +16,7 @@ import {
   remainingGuestLines,
   undecidedSteps,
 } from '../../operations/drainText.ts';
-import { nodeShutdownLines, powerOffPreview } from '../../operations/nodeShutdownText.ts';
+import { nodeShutdownEffects, powerOffPreview } from '../../operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../operations/operationConfirmation.ts';
 import { predictionPageKey } from '../../prediction/scenarioKeys.ts';
 import { previewMessages } from '../../preview/previewMessages.ts';
@@ -152,7 +152,7 @@ async function confirmPowerOff(
       button: operationCommandMessages.acceptRisks({ count: risks.length }),
     }));
   if (!areRisksAccepted) return undefined;
-  const effects = nodeShutdownLines(model, clusterId, node, operation, check?.risks);
+  const effects = nodeShutdownEffects(model, clusterId, node, operation, check?.risks);
   const confirmation = withPreview(nodeConfirmation(`${title} ${node}`, node), {
     preview: powerOffPreview(check, effects),
     button: title,

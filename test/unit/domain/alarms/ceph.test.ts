@@ -8,7 +8,7 @@ import { alarmKindsForBanner } from '../../../../src/ui/cluster/tabTones.ts';
 import { cephCards, cephStorageFacts } from '../../../../src/ui/haStatus/cephCard.ts';
 import { stripRows } from '../../../../src/ui/history/stripRows.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
-import { nodeShutdownLines } from '../../../../src/ui/operations/nodeShutdownText.ts';
+import { nodeShutdownEffects } from '../../../../src/ui/operations/nodeShutdownText.ts';
 import { FakeCeph, type FakeLayout, httpError, readCeph } from '../../../support/fakeCeph.ts';
 import {
   buildGuest,
@@ -258,12 +258,12 @@ describe('Ceph alarms', () => {
     ];
     await alarmsFor(await readCeph({ ...twoPools, ...inactive('1.0') }));
     assert.deepEqual(shown(), ['fail', cephStateMessages.blocked.code, 'warn']);
-    const [warning = ''] = nodeShutdownLines(model, clusterId, 'pve2', 'reboot_node');
+    const [warning = ''] = nodeShutdownEffects(model, clusterId, 'pve2', 'reboot_node').lines;
     assert.match(warning, messagePattern(cephMessages.waitForCeph, { node: 'pve2' }));
     await alarmsFor(await readCeph(twoPools));
     assert.deepEqual(shown(), ['neutral', cephStateMessages.healthy.code, 'ok']);
     assert.equal(
-      nodeShutdownLines(model, clusterId, 'pve2', 'reboot_node').at(-1),
+      nodeShutdownEffects(model, clusterId, 'pve2', 'reboot_node').lines.at(-1),
       nodeImpactMessages.cephContinues(),
     );
   });

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { drainFindings } from '../../../../src/aggregator/changes/workflows/operations/drainFindings.ts';
 import { runSchema } from '../../../../src/contract/intent/run.ts';
 import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
 import {
   drainLines,
+  drainPreview,
   drainSteps,
   drainSummary,
   remainingGuestLines,
@@ -30,6 +32,17 @@ const plan = drainPlanSchema.parse({
 });
 
 describe('draining a node', () => {
+  it('shows the accepted risk of a guest that the user has chosen to move', () => {
+    const reason = 'pve2 may lack memory.';
+    const { steps } = drainPlanSchema.parse({
+      steps: [{ vmid: 610, name: 'big', kind: 'qemu', action: 'undecided', possible_target: 'pve2', reason }],
+    });
+    const risky = { ...plan, steps, ranked_findings: drainFindings(steps) };
+    const headline = (vmids: number[]) =>
+      drainPreview(risky, drainSteps(risky, [], vmids))?.headline?.text ?? '';
+    assert.deepEqual([headline([]).includes(reason), headline([610]).includes(reason)], [false, true]);
+  });
+
   it('describes the migrations, the guests left to HA, and the shutdowns with their reasons', () => {
     assert.deepEqual(drainLines(plan), [
       nodeImpactMessages.willMigrate({ count: 2 }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { OperationOn } from '../../../../src/contract/operate/operations.ts';
 import { nodeImpactMessages } from '../../../../src/ui/operations/nodeImpactMessages.ts';
-import { nodeShutdownLines } from '../../../../src/ui/operations/nodeShutdownText.ts';
+import { nodeShutdownEffects, powerOffPreview } from '../../../../src/ui/operations/nodeShutdownText.ts';
 import {
   buildCluster,
   buildFencing,
@@ -13,7 +13,7 @@ import { messagePattern } from '../../../support/messagePattern.ts';
 import { openModel } from '../support.ts';
 
 describe('the confirmation for shutting down a node', () => {
-  const lines = (quorum: object, overrides: object = {}, verb: OperationOn<'node'> = 'shut_down_node') => {
+  const effects = (quorum: object, overrides: object = {}, verb: OperationOn<'node'> = 'shut_down_node') => {
     const idle = { lrm: buildLrm({ state: 'idle', watchdog: 'standby' }) };
     const { model } = openModel({
       c0: {
@@ -26,8 +26,9 @@ describe('the confirmation for shutting down a node', () => {
         ],
       },
     });
-    return nodeShutdownLines(model, 'cluster:c0.prod', 'pve1', verb);
+    return nodeShutdownEffects(model, 'cluster:c0.prod', 'pve1', verb);
   };
+  const lines = (...args: Parameters<typeof effects>) => effects(...args).lines;
 
   it('describes HA guests and other guests separately', () => {
     const policy = nodeImpactMessages.shutdownPolicy();
@@ -49,6 +50,19 @@ describe('the confirmation for shutting down a node', () => {
       lines({}, { mode: 'standalone' }),
     ])
       assert.match(shown.join(' '), messagePattern(nodeImpactMessages.haCannotRestart, { count: 1 }));
+  });
+
+  it('never collapses the reset of another node, or that HA cannot restart a guest', () => {
+    const shown = (quorum: object) => {
+      const check = { verdict: 'ready' as const, reason: null, message: null, ranked_findings: [] };
+      const { headline, facts } = powerOffPreview(check, effects(quorum));
+      return [headline ?? [], facts].flat().map(({ text }) => text);
+    };
+    assert.deepEqual(shown({}), []);
+    assert.deepEqual(shown({ votes: 2, margin: 0 }), [
+      nodeImpactMessages.selfFence({ nodes: 'pve2' }),
+      nodeImpactMessages.haCannotRestart({ count: 1 }),
+    ]);
   });
 
   it('says whether the cluster keeps quorum', () => {

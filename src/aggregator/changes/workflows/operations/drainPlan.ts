@@ -1,6 +1,7 @@
 import { type Clock, delay } from '../../../../base/clock.ts';
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import { worstFirst } from '../../../../contract/finding.ts';
 import { about, explain, explanationsOf } from '../../../../contract/findingCatalog.ts';
 import type { DrainPlan, DrainStep } from '../../../../contract/operate/drain.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';
@@ -64,14 +65,22 @@ export async function planDrain(
   const migrated = new Set(plan.steps.filter(({ action }) => action !== 'shutdown').map(sidOf));
   const risks =
     snapshot === null ? check.risks.map(({ text }) => text) : powerOffWarnings(snapshot, check, migrated);
-  const isUnsafe = (text: string): boolean => check.risks.some((risk) => risk.text === text);
-  const afterward = risks.map((text) =>
-    explain((isUnsafe(text) ? checkMessages.unsafePowerOff : checkMessages.powerOffEffects).finding(), text),
-  );
+  const formatOf = (text: string) => {
+    const risk = check.risks.find((each) => each.text === text);
+    if (risk === undefined) return checkMessages.powerOffEffects;
+    if (risk.certain && risk.kind === 'quorum') return checkMessages.powerOffLosesQuorum;
+    return risk.certain && risk.kind === 'ceph_io'
+      ? checkMessages.powerOffBlocksCeph
+      : checkMessages.unsafePowerOff;
+  };
+  const afterward = risks.map((text) => explain(formatOf(text).finding(), text));
   return {
     ...plan,
     warnings: [...risks, ...plan.warnings],
-    ranked_findings: [...(plan.ranked_findings ?? []), ...about({ kind: 'node', name: node }, afterward)],
+    ranked_findings: worstFirst([
+      ...about({ kind: 'node', name: node }, afterward),
+      ...(plan.ranked_findings ?? []),
+    ]),
   };
 }
 

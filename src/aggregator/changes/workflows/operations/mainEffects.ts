@@ -1,5 +1,7 @@
+import { formatNameList } from '../../../../base/format.ts';
 import type { Finding, FindingSubject } from '../../../../contract/finding.ts';
 import { toGuestSubject } from '../../../../contract/findingCatalog.ts';
+import { guestLabel, ownName } from '../../../../contract/guestName.ts';
 import { type OperationName, operations } from '../../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../../contract/operate/optionDeclarations.ts';
 import { describeRetention } from '../../../../domain/backups/describeJob.ts';
@@ -47,11 +49,19 @@ const powersOff =
   (format: { finding(): Finding }): MainEffects =>
   async ({ subject, probe }) => {
     const running = await readRunningGuests(probe, subject.node ?? '');
-    const managed = running.filter(({ haState }) => haState != null && haState !== 'ignored').length;
-    const count = running.length - managed;
+    const describe = (text: typeof messages.guestsGoDown, guests: typeof running): Finding[] => {
+      const names = guests.map((guest) => ownName(guest) ?? guestLabel(guest));
+      return names.length === 0 ? [] : [text.finding({ names: formatNameList(names, 3) })];
+    };
     return [
-      ...(count === 0 ? [] : [messages.guestsGoDown.finding({ count })]),
-      ...(managed === 0 ? [] : [messages.haGuestsGoDown.finding({ count: managed })]),
+      ...describe(
+        messages.guestsGoDown,
+        running.filter(({ haState }) => haState === null),
+      ),
+      ...describe(
+        messages.haGuestsGoDown,
+        running.filter(({ haState }) => haState !== null),
+      ),
       format.finding(),
     ];
   };
