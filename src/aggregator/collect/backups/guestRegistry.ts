@@ -159,6 +159,11 @@ export function toRestoreRecord(record: RestoreRecord): RestoreRecord | null {
   return isSameInstance(record.from, record.to) ? null : record;
 }
 
+/** Whether a restored guest has other IDs than its backup. */
+export function hasNewIds({ from, to }: RestoreRecord): boolean {
+  return !isSameIdentity(from.identity, to.identity);
+}
+
 /** Whether two listed guests with one VMID in different clusters are an original and its copy. */
 export function areTwins(a: SavedGuest, b: SavedGuest): boolean {
   return a.kind === b.kind && haveSameIds(lastIdentityOf(a), lastIdentityOf(b));

@@ -42,6 +42,17 @@ describe('sequences of events under one VMID, with a whole aggregator', function
         assert.deepEqual({ usableCount, harmfulCount, hasAlarm }, expected);
       });
 
+  it('does not take an unnamed clone for the guest that an earlier restore gave new IDs', async () => {
+    const variant =
+      variants.find((each) => String(Object.values(each)) === 'lxc,false,false,OK') ?? assert.fail();
+    const { usableCount } = await replay(variant, 'misses', [
+      'restoreUnique',
+      'loseInFailedRestore',
+      'clone',
+    ]);
+    assert.equal(usableCount, 0);
+  });
+
   const random = createRandom(rotation ?? 0);
   for (const variant of variants)
     for (const mode of modes)
