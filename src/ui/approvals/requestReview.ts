@@ -39,7 +39,7 @@ import { excludedDiskKeys } from './requestVerdict.ts';
 export type CheckedRequest = Omit<RequestPreview, 'blocker'>;
 
 /** The server's finding for a guest that must be stopped first. */
-const stillRunning = 'loss.stillRunning';
+const stillRunning = ['loss.stillRunning', 'overwrite.mustBeStopped'];
 /** The server's findings that already say which disks have no backup. */
 const backupGaps = ['loss.noWayBack', 'loss.noBackup', 'loss.disksNotSaved', 'loss.backupLacks'];
 
@@ -68,7 +68,7 @@ export function requestFindings(request: CheckedRequest, nowMs: number, shutsDow
     ? []
     : (excludedDiskKeys(request) ?? []);
   return [
-    ...ranked.filter(({ code }) => !shutsDown || code !== stillRunning),
+    ...ranked.filter(({ code }) => !shutsDown || !stillRunning.includes(code)),
     ...about(subject, [
       ...shutdown,
       ...(request.backup === undefined || isRecentlyVerified(request.backup, nowMs)

@@ -198,6 +198,9 @@ export function nameOf({ guest, backup }: GuestDraft): string | null {
   return guest.name ?? (backup === undefined ? null : savedIdentityOf(backup).name);
 }
 
+/** A daily backup lacks less than this. The released warning begins only after a week. */
+const maxDailyAgeMs = 2 * dayMs;
+
 /** Only a guest that the run includes has consequences. That another one is blocked is one for the plan. */
 function guestFindings(draft: GuestDraft): Finding[] {
   const subject = toGuestSubject({ ...draft.guest, name: nameOf(draft) });
@@ -206,9 +209,20 @@ function guestFindings(draft: GuestDraft): Finding[] {
     return about(subject, [explain(checkMessages.notRecovered.finding(), blocker.message)]);
   if (draft.status !== 'ready') return [];
   const takenAt = draft.existing ? null : (draft.backup?.listEntry.taken_at ?? null);
+  const { setup, lastSeenMs } = draft.guest;
+  const usedUntilMs = setup?.wasRunning === false ? (setup.stoppedAtMs ?? 0) : lastSeenMs;
+  const lacksDays =
+    takenAt !== null &&
+    usedUntilMs - takenAt * 1000 > maxDailyAgeMs &&
+    !draft.findings.some(({ code }) => code === 'backup_old');
   return [
     ...distinct(findingsIn(draft.findings, subject)),
-    ...about(subject, restoredBackupFindings(takenAt)),
+    ...about(
+      subject,
+      lacksDays
+        ? [messages.backupOld.finding({ days: Math.floor((usedUntilMs - takenAt * 1000) / dayMs) })]
+        : restoredBackupFindings(takenAt),
+    ),
   ];
 }
 

@@ -65,7 +65,9 @@ export const approvedActionMessages = defineFindings('approvedAction', {
   stoppedWillStayOff: informs('Power', 'Stays off', 'The guest is not running and will stay off.'),
   settingChanges: '{key} will change from {current} to {restored}.',
   settingRestored: '{key} will be set to {restored}.',
-  diskDetached: weakens(
+  networkRemoved: outage('Network', '{key} will be removed'),
+  networkMoves: outage('Network', '{key} will move: {change}'),
+  diskDetached: outage(
     'Disk',
     '{key} will be detached',
     '{key} ({current}) was added after the snapshot and will become an unused disk.',

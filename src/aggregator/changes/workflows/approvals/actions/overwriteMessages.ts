@@ -1,10 +1,4 @@
-import {
-  defineFindings,
-  informs,
-  losesData,
-  outage,
-  weakens,
-} from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, losesData, outage } from '../../../../../contract/findingCatalog.ts';
 
 /** Blockers, side effects and results of a restore over an existing guest. */
 export const overwriteMessages = defineFindings('overwrite', {
@@ -18,7 +12,7 @@ export const overwriteMessages = defineFindings('overwrite', {
     '{key} will be deleted for good',
     '{key} ({volume}) is not in the backup and will be deleted with all its data.',
   ),
-  excludedDiskDetached: weakens(
+  excludedDiskDetached: outage(
     'Not in backup',
     '{key} will be detached',
     '{key} ({volume}) is not in the backup. It will be kept as an unused disk.',

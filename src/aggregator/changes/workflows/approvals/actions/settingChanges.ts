@@ -1,5 +1,7 @@
-import { isVolumeKey } from '../../../../../base/deviceKeys.ts';
+import { isNicKey, isVolumeKey } from '../../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../../base/guestDisk.ts';
+import { parsePropertyString } from '../../../../../base/propertyString.ts';
+import type { Finding } from '../../../../../contract/finding.ts';
 import { type ExplainedFinding, explain } from '../../../../../contract/findingCatalog.ts';
 import { describeSetting } from '../../../checks/findings/describeSetting.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
@@ -24,12 +26,22 @@ const ignoredKeys: ReadonlySet<string> = new Set([
   'runningcpu',
 ]);
 
+/** A guest that loses a network device, or returns on another network, may be unreachable. */
+function describeChange(key: string, current: string | undefined, restored: string | undefined): Finding {
+  const change = describeSetting(key, current ?? null, restored ?? null);
+  if (!isNicKey(key) || current === undefined) return change;
+  if (restored === undefined) return approvedActionMessages.networkRemoved.finding({ key });
+  const [before, after] = [current, restored].map((value) => parsePropertyString(value).pairs);
+  const moves = ['bridge', 'tag'].some((option) => before?.get(option) !== after?.get(option));
+  return moves ? approvedActionMessages.networkMoves.finding({ key, change: change.value }) : change;
+}
+
 function describeSettingChange(
   key: string,
   current: string | undefined,
   restored: string | undefined,
 ): ExplainedFinding {
-  const change = describeSetting(key, current ?? null, restored ?? null);
+  const change = describeChange(key, current, restored);
   if (restored !== undefined)
     return explain(
       change,
