@@ -5,6 +5,7 @@ import type { MessageFormat } from '../../src/base/messageCatalog.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
+import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
@@ -15,7 +16,6 @@ import { queryTools } from '../../src/domain/tools/queryTools.ts';
 import { labSpec } from '../../src/simulator/world/defaultWorld/lab.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
 import { createPage } from '../../src/ui/flows/pageKinds.ts';
-import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
 import { overviewMessages } from '../../src/ui/overview/overviewMessages.ts';
 import type { PageController } from '../../src/ui/pages/pageController.ts';
 import { lineText, pageText } from '../../src/ui/pages/pageText.ts';
@@ -28,6 +28,7 @@ import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { treeBadge } from '../../src/ui/tree/treeHeader.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { parseResponse } from '../support/parseResponse.ts';
 import { putGuest } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
@@ -208,27 +209,21 @@ describe('the summary of a cluster', () => {
       return null;
     };
     const [prompt] = await flows.run('node.drain', 'node:main.lab/pve1', readPageAndCancel);
-    const dialogLines = prompt?.text.split('\n') ?? [];
-    const countIn = (lines: string[], format: MessageFormat<'count'>) =>
-      Number(/\d+/.exec(messagePattern(format, { count: /\d+/ }).exec(lines.join('\n'))?.[0] ?? '')?.[0]);
-    const counts = [nodeImpactMessages.willMigrate, nodeImpactMessages.movedByHa].map((format) =>
-      countIn(dialogLines, format),
+    assert.match(prompt?.text ?? '', /\b990\b/);
+    const { steps } = parseResponse(
+      drainPlanSchema,
+      (await service.request('mira', 'GET', '/operate/clusters/lab/nodes/pve1/drain')).body,
     );
-    assert.ok(
-      counts.every((count) => count > 0),
-      dialogLines.join('\n'),
-    );
+    const countIn = (format: MessageFormat<'count'>) =>
+      Number(/\d+/.exec(messagePattern(format, { count: /\d+/ }).exec(pageLines.join('\n'))?.[0] ?? '')?.[0]);
     assert.deepEqual(
-      [predictionPageMessages.guestsMigrated, predictionPageMessages.resourcesMove].map((format) =>
-        countIn(pageLines, format),
-      ),
-      counts,
+      [predictionPageMessages.guestsMigrated, predictionPageMessages.resourcesMove].map(countIn),
+      ['migrate', 'maintenance'].map((action) => steps.filter((step) => step.action === action).length),
     );
-    const moves = dialogLines.flatMap((line) => {
-      const [, vmid, node] = /^ +(?:VM|CT) (\d+).* (pve\d)$/.exec(line) ?? [];
-      return vmid === undefined || node === undefined ? [] : [{ vmid, node }];
-    });
-    assert.equal(moves.length, counts[0]);
+    const moves = steps.flatMap(({ action, vmid, target }) =>
+      action === 'migrate' ? { vmid: String(vmid), node: target ?? '' } : [],
+    );
+    assert.ok(moves.some(({ vmid }) => vmid === '990'));
     for (const { vmid, node } of moves)
       assert.ok(
         pageLines.some(

@@ -109,7 +109,9 @@ describe('the result of every guest change sent to Proxmox', () => {
         .filter(([, item]) => isFor(item))
         .map(([label, item], index) => ({ what: label, one: item, vmid: firstVmid + index }));
       await Promise.all(cases.map(({ one: item, vmid: own }) => item.prepare(own)));
-      const { workers } = service.simulator.world.cluster('lab');
+      const { workers, world } = service.simulator.world.cluster('lab');
+      // Before version 9.2, nothing identifies the task of a quick clone whose response is lost.
+      Object.assign(world, { release: { ...world.release, namesCloneTarget: true } });
       const faults = service.simulator.faults.get('lab');
       if (fault === 'lostReply') faults?.set({ kind: fault });
       else if (fault !== null)
