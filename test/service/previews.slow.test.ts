@@ -48,7 +48,11 @@ describe('the confirmations of the flows', () => {
 
   it('count only the guests that HA manages as HA guests of a node', async () => {
     const { preview } = await reviewOf('node.reboot', 'node:main.lab/pve1');
-    assert.match(preview.headline?.text ?? '', /^2\d guests/);
+    const valueOf = (format: typeof effectMessages.guestsGoDown) =>
+      [preview.headline, ...preview.facts].find((fact) => fact?.label === format.finding({ names: '' }).label)
+        ?.value ?? '';
+    assert.match(valueOf(effectMessages.guestsGoDown), /\b(?:1[7-9]|2\d)\b/);
+    assert.doesNotMatch(valueOf(effectMessages.haGuestsGoDown), /worker|\b\d\d more/);
   });
 
   it('print a preview on a terminal, and the released sentences into a pipe', async () => {

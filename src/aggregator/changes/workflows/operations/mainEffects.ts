@@ -53,15 +53,11 @@ const powersOff =
       const names = guests.map((guest) => ownName(guest) ?? guestLabel(guest));
       return names.length === 0 ? [] : [text.finding({ names: formatNameList(names, 3) })];
     };
+    const managed = running.filter(({ haState }) => haState != null && haState !== 'ignored');
+    const others = running.filter((guest) => !managed.includes(guest));
     return [
-      ...describe(
-        messages.guestsGoDown,
-        running.filter(({ haState }) => haState === null),
-      ),
-      ...describe(
-        messages.haGuestsGoDown,
-        running.filter(({ haState }) => haState !== null),
-      ),
+      ...describe(messages.guestsGoDown, others),
+      ...describe(messages.haGuestsGoDown, managed),
       format.finding(),
     ];
   };
