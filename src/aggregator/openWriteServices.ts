@@ -7,6 +7,7 @@ import type { ReadIntentSettings } from './changes/facts/intentSettings.ts';
 import { decidePermission } from './changes/workflows/approvals/approvalRules.ts';
 import { ConsoleService } from './changes/workflows/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/workflows/intentService.ts';
+import { wasSelfApprovalOn } from './changes/workflows/notices/selfApprovalNotices.ts';
 import type { ClusterSet } from './config/clusterSet.ts';
 import type { ResolvedConfig } from './config/config.ts';
 import type { ConfiguredKeys } from './identity/apiKeys.ts';
@@ -81,8 +82,9 @@ export async function openWriteServices(
     hasSingleUser: () =>
       hasSingleUser({ ...config, apiKeys: configuredKeys.identities }, keyRing.keys, clock.now()),
     requesters: {
-      canSelfApprove: async (actor, cluster) =>
-        (await store.settings.read()).intent_apply_authorization_self_approve_allowed &&
+      canSelfApprove: async (actor, cluster, atMs) =>
+        ((atMs === undefined ? null : await wasSelfApprovalOn(store.audit, atMs)) ??
+          (await store.settings.read()).intent_apply_authorization_self_approve_allowed) &&
         hasAnyPermission(actor, [decidePermission], cluster),
       wasAlone: async (actor, fromMs, toMs) =>
         wasOnlyUser(actor, { ...config, apiKeys: configuredKeys.identities }, await store.keys.list(), {

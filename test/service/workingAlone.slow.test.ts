@@ -256,6 +256,13 @@ describe('an aggregator with one person', () => {
       assert.deepEqual([service.guest(150), await aboutRequests('ntfy')], [undefined, []]);
     });
 
+    it('does not announce a withdrawn request later, when self-approval is off', async () => {
+      await applyDeletion('--yes --self-approve shop');
+      await issueKey();
+      await cli('self-approval off');
+      assert.deepEqual([await states(), await aboutRequests('ntfy')], [['rejected'], []]);
+    });
+
     it('deletes a backup in one command', async () => {
       const volume = putBackup(world(), 600, { hoursAgo: 720 });
       const { code, stderr } = await cli(`delete-volumes nas ${volume} --old-backups --self-approve nas`);

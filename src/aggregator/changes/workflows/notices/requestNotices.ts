@@ -9,7 +9,8 @@ import { cleanupNotices } from './testRestoreNotices.ts';
 
 /** What the notices need to know about a requester. */
 export interface Requesters {
-  canSelfApprove(actor: string, cluster: string): Promise<boolean>;
+  /** @param atMs a past time whose setting counts instead of the current one. */
+  canSelfApprove(actor: string, cluster: string, atMs?: number): Promise<boolean>;
   /** Whether it is certain that no other person had access during a period. */
   wasAlone(actor: string, fromMs: number, toMs: number): Promise<boolean>;
 }
@@ -24,7 +25,11 @@ export async function requestNotices(
   const isAtOnce = async (request: AnyRequestRecord, lastActor?: string | null): Promise<boolean> =>
     isHandledAtOnce(request, { nowMs, lastActor, canSelfApprove: false }) ||
     (isHandledAtOnce(request, { nowMs, lastActor, canSelfApprove: true }) &&
-      requesters.canSelfApprove(request.requested_by, request.cluster));
+      requesters.canSelfApprove(
+        request.requested_by,
+        request.cluster,
+        request.state === 'rejected' ? request.updated_at_ms : undefined,
+      ));
 
   const pending = await approvalRequests.listPending();
   const inProgress = new Set<number>();

@@ -8,6 +8,23 @@ const selfApproval = (isAllowed: boolean) =>
   z.object({ intent_apply_authorization_self_approve_allowed: z.literal(isAllowed) });
 const enablingSchema = z.object({ was: selfApproval(false), to: selfApproval(true) });
 
+const disablingSchema = z.object({ was: selfApproval(true), to: selfApproval(false) });
+
+/** Returns whether self-approval was on at a time, or `null` if it has not been switched since. */
+export async function wasSelfApprovalOn(
+  audit: Pick<AuditJournal, 'list'>,
+  atMs: number,
+): Promise<boolean | null> {
+  const { entries } = await audit.list({ target: 'settings:intent', from: atMs / 1000 });
+  const [next] = entries
+    .filter(
+      ({ result, details }) =>
+        result === 'succeeded' && enablingSchema.or(disablingSchema).safeParse(details).success,
+    )
+    .toSorted((a, b) => a.seq - b.seq);
+  return next === undefined ? null : disablingSchema.safeParse(next.details).success;
+}
+
 /** Returns a notice for each time that self-approval was turned on. Turning it off again does not hide that. */
 export async function selfApprovalNotices(
   audit: Pick<AuditJournal, 'list'>,
