@@ -1,5 +1,4 @@
 import { strict as assert } from 'node:assert';
-import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { access, setConnections } from './support/access.ts';
 import { enableWriteAccess, runCommand } from './support/scriptedCommands.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
@@ -20,18 +19,13 @@ describe('rebooting a node that quorum and Ceph need', function () {
     await simulated.simulator.close();
   });
 
-  it('takes an acceptance of the risks besides the name of the node', async () => {
+  it('accepts the risks with the name of the node', async () => {
     const bootTime = () => simulated.simulator.world.cluster('duo').world.nodes.get(node)?.bootedAtMs;
-    const reboot = (...buttons: string[]) =>
-      runCommand('proxbox.node.reboot', `node:risk.duo/${node}`, { typed: node, buttons });
+    const reboot = (typed: string) => runCommand('proxbox.node.reboot', `node:risk.duo/${node}`, { typed });
     const before = bootTime();
-    const shown = await reboot();
-    assert.ok(
-      shown.some((text) => text.includes(operationCommandMessages.powerOffUnsafe({ node }))),
-      shown.join(),
-    );
+    await reboot('duo-n01');
     assert.equal(bootTime(), before);
-    const result = await reboot(operationCommandMessages.acceptRisks({ count: 2 }));
+    const result = await reboot(node);
     assert.notEqual(bootTime(), before, result.join());
   });
 });

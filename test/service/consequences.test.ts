@@ -281,7 +281,7 @@ describe('the preview of consequences', () => {
   it('is shown before a migration and a drain', async () => {
     setJobs({ node: 'px-04' });
     const migrate = await flows.run('guest.migrate', id(vmids.shared), 'px-05', null);
-    const drain = await flows.run('node.drain', 'node:main.prod/px-04', 'details', null);
+    const drain = await flows.run('node.drain', 'node:main.prod/px-04', null);
     for (const prompts of [migrate, drain])
       assert.match(prompts.at(-1)?.text ?? '', messagePattern(messages.losesLastJob));
     assert.equal(world().store.guestNodes.get(vmids.shared), 'px-04');

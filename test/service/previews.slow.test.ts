@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { effectMessages } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { operations } from '../../src/contract/operate/operations.ts';
+import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { countDialogLines, dialogLines, maxDialogLines } from '../../src/ui/preview/previewText.ts';
 import { countWords } from '../support/countWords.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
+import { messagePattern } from '../support/messagePattern.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
@@ -48,11 +50,11 @@ describe('the confirmations of the flows', () => {
 
   it('count only the guests that HA manages as HA guests of a node', async () => {
     const { preview } = await reviewOf('node.reboot', 'node:main.lab/pve1');
-    const valueOf = (format: typeof effectMessages.guestsGoDown) =>
+    const textOf = (format: typeof effectMessages.guestsGoDown) =>
       [preview.headline, ...preview.facts].find((fact) => fact?.label === format.finding({ names: '' }).label)
         ?.value ?? '';
-    assert.match(valueOf(effectMessages.guestsGoDown), /\b(?:1[7-9]|2\d)\b/);
-    assert.doesNotMatch(valueOf(effectMessages.haGuestsGoDown), /worker|\b\d\d more/);
+    assert.match(textOf(effectMessages.guestsGoDown), /\b(?:1[7-9]|2\d)\b/);
+    assert.doesNotMatch(textOf(effectMessages.haGuestsGoDown), /worker|\b\d\d more/);
   });
 
   it('print a preview on a terminal, and the released sentences into a pipe', async () => {
@@ -90,4 +92,13 @@ describe('the confirmations of the flows', () => {
       assert.deepEqual([review.preview.headline?.tone, review.isOnPage, review.name], ['loss', true, name]);
       assert.ok(countWords(dialogLines(review)) <= 40, dialogLines(review).join('\n'));
     });
+
+  it('show the risks of a reboot on its one page, whose button accepts them', async () => {
+    await service.admin('/nodes/pve3/power', { on: false });
+    await flows.until(() => flows.context.model.node('node:main.lab/pve3')?.online === false);
+    const prompts = await flows.run('node.reboot', 'node:main.lab/pve1', null);
+    const { preview, button, name } = prompts[0]?.review ?? assert.fail('no preview');
+    assert.deepEqual([prompts.length, name, preview.headline?.tone], [1, 'pve1', 'warning']);
+    assert.match(button, messagePattern(operationCommandMessages.acceptRisks));
+  });
 });

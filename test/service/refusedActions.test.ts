@@ -92,9 +92,9 @@ describe('an action on a read-only cluster', () => {
       await page.handle({ kind: 'input', name: 'refresh', value: '' });
       await flows.until(() => page.build(Date.now()).summary !== '');
       assert.equal(startButton()?.disabledReason, null);
-      flows.answers.push('enable', 'lab', 'start', 'lab');
+      flows.answers.push('enable', 'lab', 'yes', 'lab');
       await page.handle({ kind: 'input', name: 'start', value: '' });
-      assert.ok(flows.shown.prompts[2]?.choices.includes('start'));
+      assert.ok(flows.shown.prompts[2]?.review?.preview.facts.length);
       assert.match(page.pageKey, /runUuid/);
     } finally {
       page.dispose();

@@ -81,7 +81,7 @@ describe('remedies', () => {
     it('is computed after the prompts of its operation', async () => {
       const { vmid } = await put('qemu');
       const create = presetButton('create_backup_job', [guestId(vmid)], { storage: 'nas' });
-      const prompts = await select(rootButton(create).action, 'local', 'sat 03:00', 'keep-last=2', 'copy');
+      const prompts = await select(rootButton(create).action, 'local', 'sat 03:00', 'keep-last=2', 'yes');
       assert.match(flows.shown.clipboard ?? '', /^pvesh create .*--storage local.*'sat 03:00'.*keep-last=2/);
       assert.match(JSON.stringify(prompts.at(-1)), /system disk/);
     });

@@ -94,7 +94,7 @@ describe('the flows of a shared aggregator', () => {
   it('offer to repeat a drain that left a guest on its node', async () => {
     const id = 'node:main.lab/pve2';
     await service.admin('/tasks/fault', { kind: 'fail', type: 'qmigrate', vmid: 110 });
-    await mira.run('node.drain', id, 'drain', 'pve2');
+    await mira.run('node.drain', id, 'yes', 'pve2');
     const [run] = (await mira.server.intent.runs({ limit: 1 })).rows;
     const key = runPageKey({ connectionId: 'main', runUuid: run?.run_uuid ?? '' });
     const page = createPage(mira.context, 'proxbox.plan', key) ?? assert.fail();

@@ -278,7 +278,7 @@ describe('test restores', () => {
     try {
       const ids = vmids.map((vmid) => `guest:main.lab/${vmid}`);
       await flows.until(() => ids.every((id) => flows.context.model.guest(id) !== undefined));
-      await flows.run('guest.testRestore', ids, 'confirm');
+      await flows.run('guest.testRestore', ids, 'yes');
       for (const vmid of vmids) assert.equal((await resultOf(vmid)).hasFailed, false);
     } finally {
       flows.dispose();

@@ -6,13 +6,19 @@ import {
   type ApprovalRequestInput,
   approvalRequestListSchema,
   approvalRequestSchema,
+  isRejectReason,
 } from '../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { toWire } from '../../contract/wireNames.ts';
 import { keyIssuerNotes } from '../../ui/approvals/keyIssuerNotes.ts';
 import { approvalBlocker, lossDetails } from '../../ui/approvals/requestConfirmations.ts';
 import { isOpen } from '../../ui/approvals/requestContent.ts';
-import { approveReview, executeStoredReview, withComparison } from '../../ui/approvals/requestReview.ts';
+import {
+  approveReview,
+  executeStoredReview,
+  requestPreview,
+  withComparison,
+} from '../../ui/approvals/requestReview.ts';
 import { isUnchangedCopy } from '../../ui/approvals/requestVerdict.ts';
 import { volumeRows } from '../../ui/approvals/requestVolumes.ts';
 import { readOpenRequests, reviewCopies } from '../../ui/approvals/testCopyCleanup.ts';
@@ -24,14 +30,15 @@ import { requestGuestLabel } from '../../ui/changes/requestGuestLabel.ts';
 import { approvalCommandMessages } from '../../ui/flows/approvals/approvalCommandMessages.ts';
 import { targetOf } from '../../ui/flows/approvals/requestExecution.ts';
 import { retentionRows } from '../../ui/text/retentionText.ts';
-import { CommandError, printNotes, UnknownAnswerError } from '../commandLine.ts';
+import { CommandError, printLines, printNotes, UnknownAnswerError } from '../commandLine.ts';
 import { confirm, showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
+import { printPreview } from '../terminalPreview.ts';
 import { trackChange } from './executeRun.ts';
 import { type CommonOptions, defineCommand, parseId, withSelfApprove } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
-import { printResult } from './output.ts';
+import { printResult, printsForPerson } from './output.ts';
 import { finishesAtOnce } from './selfApproval.ts';
 import { tableLines } from './table.ts';
 
@@ -42,11 +49,12 @@ export const approvalsCommand = defineCommand<{ readonly all?: true }>(
   async (server, [id], options) => {
     if (id !== undefined) {
       const { request, details, blocker, comparison } = await review(server, id);
-      printRequest(
-        options,
-        request,
-        isOpen(request) ? [...details, ...(blocker === null ? [] : [blocker])] : [],
-      );
+      const refusal = blocker === null ? [] : [blocker];
+      if (isOpen(request) && printsForPerson(options)) {
+        printPreview(process.stdout, requestPreview(withComparison(request, comparison), systemClock.now()));
+        printLines(['']);
+        printRequest(options, request, refusal);
+      } else printRequest(options, request, isOpen(request) ? [...details, ...refusal] : []);
       return isOpen(request) && comparison.liveState === 'unknown' ? exitCodes.unknown : exitCodes.ok;
     }
     const { guarded_actions: actions } = await server.me();
@@ -64,6 +72,7 @@ export const approvalsCommand = defineCommand<{ readonly all?: true }>(
 export const rejectCommand = defineCommand<{ readonly reason: string }>(
   (command) => command.argument('<ID>').requiredOption('--reason <TEXT>', messages.reasonOption()),
   async (server, [id = ''], options) => {
+    if (!isRejectReason(options.reason)) throw new CommandError(messages.rejectReasonLength());
     printRequest(options, await server.rejectRequest(parseId(id), options.reason));
     return exitCodes.ok;
   },

@@ -12,6 +12,7 @@ import type { CommonOptions } from './operatorCommand.ts';
  * Returns only if the user has confirmed an action. A protected cluster needs its name.
  *
  * @param findings what a terminal shows as the action's preview.
+ * @param details sentences for the preview's details. If they are given, `lines` go there too.
  * @throws CommandError
  */
 export async function confirmOnCluster(
@@ -21,12 +22,14 @@ export async function confirmOnCluster(
   lines: readonly string[],
   options: CommonOptions,
   findings?: readonly Finding[],
+  details?: readonly string[],
 ): Promise<void> {
   const level = await readServerProtection(server, cluster);
   const question = clusterConfirmation({ action, lines, button: action }, cluster, level);
-  const preview = findings && toPreview(findings, { nowMs: systemClock.now() });
+  const preview =
+    findings && toPreview(findings, { nowMs: systemClock.now(), notes: details && [...details, ...lines] });
   await confirm(
-    preview ? withPreview(question, { preview, remarks: lines, button: action }) : question,
+    preview ? withPreview(question, { preview, remarks: details ? [] : lines, button: action }) : question,
     options,
   );
 }

@@ -186,6 +186,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   ignoreGuestsOption: 'check only quorum, Ceph and migrations, such as before a drain',
   waitOption: 'repeat the check until it passes',
   waitTimeoutOption: 'time limit for --wait, which it implies (default: 30m)',
+  rejectReasonLength: 'The request was not rejected. Give a --reason of 3 to 255 characters on one line.',
   reasonOption: 'reason for the requester',
   markdownOption: 'print Markdown for a merge request',
   checksPassed: 'The checks passed. Nothing was changed.',

@@ -14,6 +14,10 @@ export function printResult({ json }: CommonOptions, value: unknown, lines: () =
   else printLines(lines());
 }
 
+/** Whether a person reads the result of a command, who then gets its preview. */
+export const printsForPerson = ({ json }: CommonOptions): boolean =>
+  json !== true && process.stdout.isTTY === true;
+
 /** Names the clusters whose data is old or incomplete, and any other gaps. Returns the exit code. */
 export function reportGaps(clusters: readonly DataStatus[], ...others: readonly (string | false)[]): number {
   const gaps = [

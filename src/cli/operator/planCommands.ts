@@ -4,21 +4,23 @@ import { documentToDiffs } from '../../contract/intent/intentDocument.ts';
 import { type ClassifiedFinding, type PlanReply, planReplySchema } from '../../contract/intent/plan.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import { toWire } from '../../contract/wireNames.ts';
-import { applyConfirmation } from '../../ui/changes/applyConfirmation.ts';
+import { applyConfirmation, planFindings } from '../../ui/changes/applyConfirmation.ts';
 import { requestResultText } from '../../ui/changes/approvalRequestStates.ts';
 import { countChanges, countVerdicts, hasOnlyRemainingDrift } from '../../ui/changes/planText.ts';
 import { type IntentDiagnostic, parseIntent } from '../../ui/documents/parseIntent.ts';
 import { neededSecrets, withSecretValues } from '../../ui/plans/documentSecrets.ts';
 import { planDiagnostics, planWarnings } from '../../ui/plans/planDiagnostics.ts';
+import { isWarningFinding, toPreview } from '../../ui/preview/toPreview.ts';
 import { serverConnectionMessages } from '../cliMessages.ts';
 import { CommandError, printLines, printNotes, UnknownAnswerError } from '../commandLine.ts';
-import { confirm } from '../confirm.ts';
+import { confirm, showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import type { ServerConnection } from '../serverConnection.ts';
+import { printPreview } from '../terminalPreview.ts';
 import { executeRun } from './executeRun.ts';
 import { type CommonOptions, defineCommand, withSelfApprove, withYes } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
-import { printResult } from './output.ts';
+import { printResult, printsForPerson } from './output.ts';
 import {
   comparedVerdicts,
   formatDiagnostic,
@@ -69,7 +71,7 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
       .addOption(failOnAdviceOption())
       .argument('<FILE>', messages.fileArgument()),
   async (server, [file = ''], options) => {
-    const report = await planFile(server, file, options);
+    const report = await planFile(server, file, options, true);
     if (report.plan === null || report.code !== exitCodes.changes) {
       printPlan(options, report);
       return report.code;
@@ -137,6 +139,7 @@ async function planFile(
   server: ServerConnection,
   file: string,
   { readOnly, failOnWarning, failOnAdvice }: PlanOptions,
+  isApplied = false,
 ) {
   const text = readDocument(file);
   const { document, findings, source } = parseIntent(text, /\.json$/i.test(file) ? 'json' : 'yaml');
@@ -152,7 +155,10 @@ async function planFile(
     const plan = await server.plan(cluster, diffs, readOnly);
     const explain = (finding: ClassifiedFinding) =>
       failOnAdvice && finding.exemption === 'advice' ? null : exemptionText(finding);
-    const diagnostics = planDiagnostics({ plan, ...document }, source, failOnWarning && explain);
+    // On a terminal, the preview of a deletion says whether it waits for an approval.
+    const diagnostics = planDiagnostics({ plan, ...document }, source, failOnWarning && explain).filter(
+      ({ code }) => !(showsPreviews() && code === 'delete_routed_to_deletion_request' && isApplied),
+    );
     const result = { ...report(diagnostics), plan, cluster, diffs };
     const code = exitCodeOf(plan, diffs.length);
     const refusal = failOnWarning ? refusalOf(plan, failOnAdvice) : null;
@@ -206,4 +212,9 @@ function printPlan(options: CommonOptions & PlanOptions, { plan, diffs }: PlanRe
     ...(options.failOnWarning && { warnings: planWarnings(plan, options.failOnAdvice) }),
   };
   printResult(options, toWire(planReplySchema, printed), () => planLines(plan, diffs));
+  if (printsForPerson(options))
+    printPreview(
+      process.stdout,
+      toPreview(planFindings(plan.verdicts).filter(isWarningFinding), { vmids: [] }),
+    );
 }

@@ -9,7 +9,7 @@ import {
   toWireStep,
 } from '../../contract/operate/operationRoutes.ts';
 import { isWarning, previewLines } from '../../ui/operations/consequenceText.ts';
-import { rootCommandLines } from '../../ui/operations/rootCommandText.ts';
+import { rootCommandLines, rootCommandReview } from '../../ui/operations/rootCommandText.ts';
 import { areRanked, checkAllSteps, stepFindings } from '../../ui/operations/stepChecks.ts';
 import { consequenceFindings } from '../../ui/preview/releasedFindings.ts';
 import { toPreview } from '../../ui/preview/toPreview.ts';
@@ -78,8 +78,14 @@ async function printRootCommand(
   const reply = await fetchRootCommand(server, cluster, steps);
   const { command, node, results, unchecked } = reply;
   if (command !== null) reply.notes = [...new Set([...notes, ...estimate, ...reply.notes])];
-  if (!given.json)
-    printNotes(...rootCommandLines(reply, steps), ...(node === null ? [] : [messages.runAsRoot({ node })]));
+  if (!given.json) {
+    const { preview, remarks } =
+      command !== null && showsPreviews()
+        ? rootCommandReview(reply, steps, systemClock.now())
+        : { remarks: rootCommandLines(reply, steps) };
+    if (preview !== undefined) printPreview(process.stderr, preview, true);
+    printNotes(...remarks, ...(node === null ? [] : [messages.runAsRoot({ node })]));
+  }
   printResult(given, reply, () => (command === null ? [] : [command]));
   if (results.some(({ verdict }) => verdict === 'refused' || verdict === 'unknown')) return exitCodes.blocked;
   return unchecked.length === 0 ? exitCodes.ok : exitCodes.unknown;

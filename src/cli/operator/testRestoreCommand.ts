@@ -2,9 +2,10 @@ import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs, readServerFeature } from '../../client/apiCaller.ts';
 import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
 import { defaultAgentTimeoutSeconds, maxTestedGuests } from '../../contract/operate/testRestore.ts';
-import { describeTests, toTestSteps } from '../../ui/restore/testRestorePlan.ts';
+import { describeTests, testFindings, toTestSteps } from '../../ui/restore/testRestorePlan.ts';
 import { testRestoreViewMessages } from '../../ui/restore/testRestoreViewMessages.ts';
 import { CommandError, printNotes, UsageError } from '../commandLine.ts';
+import { showsPreviews } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { confirmOnCluster } from './confirmOnCluster.ts';
 import { executeRun } from './executeRun.ts';
@@ -60,11 +61,12 @@ export const testRestoreCommand = defineCommand<Options>(
     }
     if (steps.length === 0) throw new CommandError(joinSentences(...lines));
     const action = testRestoreViewMessages.action({ count: steps.length });
-    printNotes(...lines);
+    const findings = showsPreviews() ? testFindings(tests, guests) : undefined;
+    if (findings === undefined) printNotes(...lines);
     const explanation = deleteCopy
       ? testRestoreViewMessages.explanationWithDeletion()
       : testRestoreViewMessages.explanation();
-    await confirmOnCluster(server, cluster, action, [explanation], options);
+    await confirmOnCluster(server, cluster, action, [explanation], options, findings, lines);
     const requestIds: (number | null)[] = [];
     let isComplete = steps.length === tests.length;
     const code = await executeRun(server, options, (runUuid) => server.operate(cluster, { runUuid, steps }), {

@@ -5,6 +5,10 @@ import { shellWord } from '../../base/shellLine.ts';
 import { plainText } from '../../base/text.ts';
 import { rollingRoutes } from '../../contract/rolling/rollingRoutes.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
+import { nameText } from '../../domain/text/labels.ts';
+import { rollingTitle } from '../../domain/text/rollingLabels.ts';
+import { withPreview } from '../../ui/changes/applyConfirmation.ts';
+import { toPreview } from '../../ui/preview/toPreview.ts';
 import { CommandError, printJson, printLines, printNotes, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -83,16 +87,16 @@ async function previewAndStart(server: ServerConnection, options: RollingArgumen
   const vmids = preview.shutdown_vmids;
   requireShutdownConsent(vmids, allowed);
   const { cluster } = request;
-  await confirm(
-    {
-      kind: 'typed',
-      title: '',
-      prompt: messages.confirmPrompt({ cluster }),
-      expected: cluster,
-      mismatchMessage: messages.confirmationMismatch(),
-    },
-    options,
-  );
+  const question = {
+    kind: 'typed',
+    title: '',
+    prompt: messages.confirmPrompt({ cluster }),
+    expected: cluster,
+    mismatchMessage: messages.confirmationMismatch(),
+  } as const;
+  const title = rollingTitle(preview.mode, nameText(preview.cluster));
+  const found = preview.ranked_findings && toPreview(preview.ranked_findings, { vmids: [] });
+  await confirm(found ? withPreview(question, { title, preview: found, button: title }) : question, options);
   const runUuid = randomUUID();
   const body = {
     run_uuid: runUuid,

@@ -356,6 +356,10 @@ export const requestRejectionSchema = z.strictObject({
   reason: z.string().trim().min(3).max(255).pipe(plainLine),
 });
 
+/** Returns whether the server accepts a text as the reason of a rejection. */
+export const isRejectReason = (reason: string): boolean =>
+  requestRejectionSchema.safeParse({ reason }).success;
+
 /** A side effect: something that Proxmox removes or changes along with the guest. */
 export const sideEffectSchema = z.object({
   subject: openEnum(['replication', 'backup_job', 'data', 'state', 'setting']),

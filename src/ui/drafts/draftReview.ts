@@ -5,7 +5,7 @@ import { planFindings } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import type { IntentSession } from '../plans/intentSession.ts';
-import { summaryLines } from '../preview/previewText.ts';
+import type { Review } from '../preview/review.ts';
 import { addsToSummary, toPreview } from '../preview/toPreview.ts';
 import { draftMessages as messages } from './draftMessages.ts';
 
@@ -49,16 +49,16 @@ export function reviewQuestion(plans: readonly ReviewedPlan[]): string {
 }
 
 /**
- * Returns the text below the question: the worst consequences, the existing guests, what changes, and what is skipped.
+ * Returns the question with the worst consequences, the existing guests, what changes, and what is skipped.
  *
  * @param summary what the user asked for, one line each
  * @param skipped the guests and clusters that are left out, with their reasons
  */
-export function reviewDetail(
+export function draftQuestion(
   plans: readonly ReviewedPlan[],
   summary: readonly string[],
   skipped: readonly string[],
-): string {
+): Omit<Review, 'button'> {
   const changes = plans.flatMap(({ cluster, plan }) =>
     effectiveChanges(plan).map((verdict) => {
       const guest = formatGuestLabel(verdict);
@@ -71,15 +71,15 @@ export function reviewDetail(
   );
   const guests = changes.filter(({ verdict }) => verdict.op !== 'create').map(({ guest }) => guest);
   const found = planFindings(changes.map(({ verdict }) => verdict)).filter(addsToSummary);
-  const findings = summaryLines(toPreview(found));
-  return [
-    findings,
-    guests.length === 0 ? summary : [formatNameList(guests, maxNamedGuests), ...summary],
-    skipped.length === 0 ? [] : [messages.skippedHeading(), ...shorten(skipped)],
-  ]
-    .filter((paragraph) => paragraph.length > 0)
-    .map((paragraph) => paragraph.join('\n'))
-    .join('\n\n');
+  return {
+    title: reviewQuestion(plans),
+    preview: toPreview(found),
+    remarks: [
+      ...(guests.length === 0 ? [] : [formatNameList(guests, maxNamedGuests)]),
+      ...summary,
+      ...(skipped.length === 0 ? [] : ['', messages.skippedHeading(), ...shorten(skipped)]),
+    ],
+  };
 }
 
 function shorten(lines: readonly string[]): readonly string[] {

@@ -99,8 +99,9 @@ export function powerOffPreview(
   { lines, outages }: ShutdownEffects,
 ): ChangePreview {
   const found = stepFindings(check === undefined ? [] : [check]);
+  const risks = (check?.risks ?? []).map(({ text }) => text);
   return check?.ranked_findings === undefined
-    ? toPreview([...sentenceFindings(unrankedWarning, lines), ...found], { vmids: [] })
+    ? toPreview([...sentenceFindings(unrankedWarning, [...risks, ...lines]), ...found], { vmids: [] })
     : toPreview([...found.slice(0, 1), ...sentenceFindings('outage', outages), ...found.slice(1)], {
         vmids: [],
         notes: lines,

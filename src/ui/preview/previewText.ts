@@ -22,9 +22,8 @@ export function dialogLines({ preview, subtitle, remarks = [] }: Omit<Review, 't
 }
 
 /** Returns how many lines a dialog needs for its title and its text, once they are wrapped. */
-export function countDialogLines(review: Review): number {
-  return [review.title, ...dialogLines(review)].reduce(
-    (sum, { length }) => sum + Math.max(1, Math.ceil(length / dialogColumns)),
-    0,
-  );
+export function countDialogLines(review: Omit<Review, 'button'>): number {
+  return [review.title, ...dialogLines(review)]
+    .flatMap((line) => line.split('\n'))
+    .reduce((sum, { length }) => sum + Math.max(1, Math.ceil(length / dialogColumns)), 0);
 }

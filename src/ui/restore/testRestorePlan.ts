@@ -1,11 +1,13 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import type { Finding } from '../../contract/finding.ts';
+import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { PlannedTest, TestRestoreOptions } from '../../contract/operate/testRestore.ts';
 import { testRestoreViewMessages as messages } from './testRestoreViewMessages.ts';
 
-/** Turns planned test restores into sentences and steps. */
+/** Turns planned test restores into sentences, findings and steps. */
 
 /** Describes each test, those that cannot run first. */
 export function describeTests(tests: readonly PlannedTest[], guests: readonly NamedGuest[]): string[] {
@@ -30,6 +32,19 @@ export function describeTests(tests: readonly PlannedTest[], guests: readonly Na
         ...(copy.omissions ?? []).map((sentence) => plainText(sentence)),
       );
     });
+}
+
+/** Returns the findings of the tests, or `undefined` if the server has none. A test that cannot run is one of them. */
+export function testFindings(
+  tests: readonly PlannedTest[],
+  guests: readonly NamedGuest[],
+): Finding[] | undefined {
+  if (tests.some(({ copy, ranked_findings: ranked }) => copy !== null && ranked === undefined))
+    return undefined;
+  return tests.flatMap(({ vmid, refusal, ranked_findings: ranked }) => {
+    const subject = toGuestSubject({ ...guests.find((guest) => guest.vmid === vmid), vmid });
+    return ranked ?? about(subject, [messages.notTested.finding({ reason: plainText(refusal ?? '', 400) })]);
+  });
 }
 
 /** Returns the steps of the tests that can run. */

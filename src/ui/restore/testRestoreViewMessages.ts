@@ -1,7 +1,7 @@
-import { defineMessages } from '../../base/messageCatalog.ts';
+import { defineFindings, later } from '../../contract/findingCatalog.ts';
 
 /** Texts of the Test Restore command. */
-export const testRestoreViewMessages = defineMessages('testRestoreView', {
+export const testRestoreViewMessages = defineFindings('testRestoreView', {
   selectGuest: 'Select a guest whose backup to test',
   tooMany: 'A test covers at most {count} guests. Select fewer.',
   unsupported: '{name} cannot test restores. Update it to version 0.5.0 or later.',
@@ -15,6 +15,7 @@ export const testRestoreViewMessages = defineMessages('testRestoreView', {
   planned: '{guest}: the backup of {time} becomes {copy} on {node}, storage {storage}.',
   plannedOnSavedStorages: '{guest}: the backup of {time} becomes {copy} on {node}.',
   refused: '{guest} cannot be tested. {reason}',
+  notTested: later('Not tested', '{reason}'),
   more: 'Guests not listed here: {count}.',
   unknownTime: 'an unknown time',
   confirm: 'Test Restore',

@@ -1,3 +1,4 @@
+import { isRejectReason } from '../../../contract/intent/approvalRequest.ts';
 import { rejectionPrompt, rejectionReport } from '../../approvals/rejection.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -27,10 +28,7 @@ export async function rejectRequest(
   if (!chosen.every((selected) => selected !== undefined)) return;
   const reason = await context.host.input({
     ...rejectionPrompt(chosen.map(({ request }) => request)),
-    validateInput: (text) =>
-      text.trim().length >= 3 && text.trim().length <= 255
-        ? null
-        : approvalCommandMessages.rejectReasonLength(),
+    validateInput: (text) => (isRejectReason(text) ? null : approvalCommandMessages.rejectReasonLength()),
   });
   if (reason === undefined) return;
   const failures: string[] = [];

@@ -3,7 +3,8 @@ import { applyConfirmation } from '../../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../../changes/changeTextMessages.ts';
 import { isRunSuccessful } from '../../changes/runStates.ts';
 import { draftMessages as messages } from '../../drafts/draftMessages.ts';
-import { draftProblem, effectiveChanges, reviewDetail, reviewQuestion } from '../../drafts/draftReview.ts';
+import { draftProblem, draftQuestion, effectiveChanges } from '../../drafts/draftReview.ts';
+import { askWithPreview } from '../askWithPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { applyConfirmedPlan, showRunResult } from '../intent/applyPlan.ts';
 import { readProtection } from '../protection.ts';
@@ -58,12 +59,17 @@ export async function reviewDrafts(
   const apply = changeTextMessages.applyButton({ count });
   const choice = options.isConfirmed
     ? 'apply'
-    : await context.host.ask(reviewQuestion(ready), reviewDetail(ready, options.summary, skipped), {
-        apply,
-        revise: options.reviseButton ?? null,
-        showPlan: options.reviseButton === undefined ? messages.showPlan() : null,
-        save: ready.length === 1 ? messages.saveAsDocument() : null,
-      });
+    : await askWithPreview(
+        context.host,
+        draftQuestion(ready, options.summary, skipped),
+        {
+          apply,
+          revise: options.reviseButton ?? null,
+          showPlan: options.reviseButton === undefined ? messages.showPlan() : null,
+          save: ready.length === 1 ? messages.saveAsDocument() : null,
+        },
+        ['revise', 'showPlan', 'save'],
+      );
   if (choice === 'save') await first.draft.save();
   if (choice === 'showPlan') for (const { draft } of ready) await draft.showPlan();
   if (choice === 'revise') return 'revise';

@@ -12,7 +12,9 @@ import {
   checkWriteAccess,
   type OperationRejection,
 } from '../../operations/operationChecks.ts';
+import { previewMessages } from '../../preview/previewMessages.ts';
 import { obtainAccess } from '../access/obtainAccess.ts';
+import { askWithPreview, type ChangeQuestion } from '../askWithPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
 import { offerWriteAccess } from '../offerWriteAccess.ts';
@@ -21,17 +23,21 @@ import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Permission checks and confirmations that precede an operation on a cluster. */
 
-/** Shows a modal dialog. On a protected cluster, the user must also type its name. Returns `undefined` on cancel. */
+/** Asks about a change, like {@link askWithPreview}. On a protected cluster, the user must also type its name. Returns `undefined` on cancel. */
 export async function confirmOnCluster<Button extends string>(
   context: FlowContext,
   clusterId: string,
-  dialog: { readonly title: string; readonly lines: readonly string[] },
+  {
+    title,
+    lines,
+    preview,
+  }: { readonly title: string; readonly lines: readonly string[] } & Pick<ChangeQuestion, 'preview'>,
   buttons: Buttons<Button>,
+  passive: readonly NoInfer<Button>[] = [],
 ): Promise<Button | undefined> {
-  const chosen = await context.host.ask(`${dialog.title}?`, dialog.lines.join('\n'), buttons);
-  return chosen !== undefined && (await confirmIfProtected(context, clusterId, dialog.title))
-    ? chosen
-    : undefined;
+  const question = { title: previewMessages.question({ action: title }), remarks: lines, preview };
+  const chosen = await askWithPreview(context.host, question, buttons, passive);
+  return chosen !== undefined && (await confirmIfProtected(context, clusterId, title)) ? chosen : undefined;
 }
 
 /** Asks the user to type the name of a protected cluster. Resolves to `true` for any other cluster. */

@@ -2,6 +2,9 @@ import { plainText } from '../../../base/text.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { sentenceFindings, unrankedWarning } from '../../preview/releasedFindings.ts';
+import { toPreview } from '../../preview/toPreview.ts';
+import { askWithPreview } from '../askWithPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readAccessTo } from './clusterAccess.ts';
 import { operationCommandMessages as messages } from './operationCommandMessages.ts';
@@ -33,11 +36,13 @@ export async function confirmHaMoves(
   if (refusal !== null) throw new UserFacingError(plainText(refusal.message, 900));
   return (
     warnings.length === 0 ||
-    context.host.confirm({
-      kind: 'modal',
-      title: messages.haMovesUnchecked(),
-      detail: warnings.map((text) => plainText(text, 400)).join('\n'),
-      button: messages.openMaintenanceTerminal(),
-    })
+    (await askWithPreview(
+      context.host,
+      {
+        title: messages.haMovesUnchecked(),
+        preview: toPreview(sentenceFindings(unrankedWarning, warnings)),
+      },
+      { open: messages.openMaintenanceTerminal() },
+    )) !== undefined
   );
 }

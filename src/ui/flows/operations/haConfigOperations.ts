@@ -5,7 +5,6 @@ import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { describeGroup, describeRule } from '../../../domain/states/placementStates.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { fetchPreview } from '../../operations/consequenceText.ts';
-import { dialogLines } from '../../preview/previewText.ts';
 import { consequenceFindings } from '../../preview/releasedFindings.ts';
 import { toPreview } from '../../preview/toPreview.ts';
 import { knownRecordId, rowIdsOf } from '../commandArguments.ts';
@@ -82,7 +81,8 @@ export async function runHaConfigOperation(
   const preview = await fetchPreview(access.active.intent, access.cluster, steps);
   const dialog = {
     title: messages.deleteTitle({ target, cluster: plainText(clusterDisplayName(model, entry), 60) }),
-    lines: dialogLines({ preview: toPreview(consequenceFindings(preview), { vmids: [] }) }),
+    lines: [],
+    preview: toPreview(consequenceFindings(preview), { vmids: [] }),
   };
   if ((await confirmOnCluster(context, entry.id, dialog, { confirm: messages.deleteButton() })) === undefined)
     return;

@@ -19,8 +19,7 @@ import {
 import { nodeShutdownEffects, powerOffPreview } from '../../operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../operations/operationConfirmation.ts';
 import { predictionPageKey } from '../../prediction/scenarioKeys.ts';
-import { previewMessages } from '../../preview/previewMessages.ts';
-import { dialogLines } from '../../preview/previewText.ts';
+import { askWithPreview } from '../askWithPreview.ts';
 import { knownRecordId, presetOptionsOf, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
@@ -128,7 +127,7 @@ async function confirmOperation(
   return (await confirmOnCluster(context, clusterId, dialog, { start: title })) && options;
 }
 
-/** Asks the user to accept any risks and to type the node's name. Returns the step's options, or `undefined` on cancel. */
+/** Shows the preview with any risks, and asks for the node's name. Returns the step's options, or `undefined` on cancel. */
 async function confirmPowerOff(
   context: FlowContext,
   chosen: ChosenNode,
@@ -143,19 +142,14 @@ async function confirmPowerOff(
     () => preflightSteps(chosen, title, [{ operation, node, options: {} }]),
   );
   const risks = check?.risks ?? [];
-  const areRisksAccepted =
-    risks.length === 0 ||
-    (await context.host.confirm({
-      kind: 'modal',
-      title: operationCommandMessages.powerOffUnsafe({ node }),
-      detail: risks.map(({ text }) => plainText(text, 400)).join('\n'),
-      button: operationCommandMessages.acceptRisks({ count: risks.length }),
-    }));
-  if (!areRisksAccepted) return undefined;
   const effects = nodeShutdownEffects(model, clusterId, node, operation, check?.risks);
   const confirmation = withPreview(nodeConfirmation(`${title} ${node}`, node), {
     preview: powerOffPreview(check, effects),
-    button: title,
+    ...(risks.length > 0 && { subtitle: operationCommandMessages.powerOffUnsafe({ node }) }),
+    button:
+      risks.length === 0
+        ? title
+        : operationCommandMessages.acceptRisks({ count: risks.length, action: title }),
     isOnPage: true,
   });
   if (!(await context.host.confirm(confirmation))) return undefined;
@@ -241,26 +235,22 @@ async function confirmAndDrain(
 }
 
 /** Shows the preview of a drain in a dialog, and its details on request. */
-async function askToDrain(
+function askToDrain(
   { host }: FlowContext,
   node: string,
   plan: DrainPlan,
 ): Promise<'drain' | 'terminal' | undefined> {
-  const title = operationCommandMessages.drainQuestion({ node });
-  const button = operationCommandMessages.drainButton();
-  const preview = drainPreview(plan);
   const hasWork = drainSteps(plan).length + undecidedSteps(plan).length > 0;
-  const lines = preview !== null && hasWork ? dialogLines({ preview }) : drainLines(plan);
-  const choice = await host.ask(title, lines.join('\n'), {
-    drain: hasWork ? button : null,
-    terminal: terminalButton(plan),
-    details: preview !== null && hasWork ? previewMessages.showDetails() : null,
-  });
-  if (choice !== 'details') return choice;
-  const review = preview === null ? undefined : { title, preview, button, isOnPage: true, isExpanded: true };
-  return (await host.confirm({ kind: 'modal', title, detail: '', button, ...(review && { review }) }))
-    ? 'drain'
-    : undefined;
+  const preview = hasWork ? drainPreview(plan) : null;
+  return askWithPreview(
+    host,
+    {
+      title: operationCommandMessages.drainQuestion({ node }),
+      ...(preview === null ? { remarks: drainLines(plan) } : { preview }),
+    },
+    { drain: hasWork ? operationCommandMessages.drainButton() : null, terminal: terminalButton(plan) },
+    ['terminal'],
+  );
 }
 
 /** Lists the guests that are still on the node after a drain, and offers ways to finish it. */

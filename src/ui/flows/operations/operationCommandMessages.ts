@@ -28,7 +28,7 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   protectedClusterPrompt: '{cluster} is protected. Type {cluster} to continue.',
   clusterNameMismatch: 'The cluster name does not match.',
   powerOffUnsafe: 'It is not safe to take {node} offline now.',
-  acceptRisks: 'Accept {count:Risk|Risks}',
+  acceptRisks: 'Accept {count:Risk|Risks} and {action}',
   createProtectedBackup: 'Create Protected Backup',
   oneNodeAtATime:
     '{operation} can be run on only one node at a time. Check the cluster before you continue with the next node.',

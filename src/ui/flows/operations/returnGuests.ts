@@ -3,7 +3,6 @@ import { UserFacingError } from '../../host/userFacingError.ts';
 import { fetchPreview } from '../../operations/consequenceText.ts';
 import { maxConcurrentMigrations } from '../../operations/drainText.ts';
 import { findColocatedGuests, isInMaintenance, returnLines, stepLabel } from '../../operations/returnText.ts';
-import { summaryLines } from '../../preview/previewText.ts';
 import { consequenceFindings } from '../../preview/releasedFindings.ts';
 import { toPreview } from '../../preview/toPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -60,18 +59,18 @@ async function confirmSteps(
 ): Promise<readonly OperationStep[]> {
   const { clusterId, node, active, cluster } = chosen;
   const findings = consequenceFindings(await fetchPreview(active.intent, cluster, steps));
-  const consequences = summaryLines(toPreview(findings, { vmids: [] }));
   const title = operationCommandMessages.returnTitle({ node });
   const guestOf = (vmid: number) => context.model.guest(context.model.guestId(clusterId, vmid));
   const lines = returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps));
   const choice = await confirmOnCluster(
     context,
     clusterId,
-    { title, lines: [...lines, ...consequences] },
+    { title, lines, preview: toPreview(findings, { vmids: [] }) },
     {
       confirm: operationCommandMessages.returnButton(),
       choose: steps.length > 1 ? operationCommandMessages.chooseGuestsButton() : null,
     },
+    ['choose'],
   );
   if (choice !== 'choose') return choice === 'confirm' ? steps : [];
   const picked = await context.host.pickMany(

@@ -13,7 +13,7 @@ import type { PageAction } from '../../../contract/pageElements.ts';
 import { supportsRetention } from '../../../domain/model/writePermissions.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { newJobChange, previewJobChange, proposalOf } from '../../operations/jobChanges.ts';
-import { rootCommandLines } from '../../operations/rootCommandText.ts';
+import { rootCommandLines, rootCommandReview } from '../../operations/rootCommandText.ts';
 import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -80,11 +80,10 @@ export async function showRootCommand(
     }),
   );
   const { command } = reply;
-  const lines = rootCommandLines(reply, steps);
-  if (command === null) return void host.notify('warning', lines.join(' '));
+  if (command === null) return void host.notify('warning', rootCommandLines(reply, steps).join(' '));
   await showNodeCommand(
     context,
     { kind: 'nodeCommand', id: model.nodeId(entry.id, reply.node ?? ''), command },
-    lines,
+    rootCommandReview(reply, steps, context.clock.now() - model.clockOffsetMs(entry.connection.id)),
   );
 }

@@ -9,7 +9,8 @@ import { hasServerFeature } from '../../../contract/serverFeatures.ts';
 import { canSelfApprove } from '../../changes/approvalRequestStates.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
-import { describeTests, toTestSteps } from '../../restore/testRestorePlan.ts';
+import { toPreview } from '../../preview/toPreview.ts';
+import { describeTests, testFindings, toTestSteps } from '../../restore/testRestorePlan.ts';
 import { testRestoreViewMessages as messages } from '../../restore/testRestoreViewMessages.ts';
 import { chooseGuests } from '../chooseGuests.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -78,9 +79,14 @@ async function confirmTests(
     me != null &&
     canSelfApprove(me, cluster) &&
     hasServerFeature(active.connection.capabilities?.version, 'deleteTestCopy');
+  const explanation = offersDeletion ? messages.explanationWithDeletion() : messages.explanation();
+  const findings = testFindings(tests, guests);
+  const nowMs = context.clock.now() - context.model.clockOffsetMs(connection.id);
+  const vmids = guests.map(({ vmid }) => vmid);
   const dialog = {
     title: messages.title({ target: targetLabel, cluster: plainText(cluster, 63) }),
-    lines: [...lines, '', offersDeletion ? messages.explanationWithDeletion() : messages.explanation()],
+    lines: findings === undefined ? [...lines, '', explanation] : [],
+    preview: findings && toPreview(findings, { nowMs, vmids, notes: [...lines, explanation] }),
   };
   const count = steps.length;
   const choice = await confirmOnCluster(context, clusterId, dialog, {

@@ -5,6 +5,7 @@ import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { guestLabel, nameText } from '../../../domain/text/labels.ts';
 import { guestsWithDowntime, messageText, stepLabels } from '../../../domain/text/rollingLabels.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
+import { toPreview } from '../../preview/toPreview.ts';
 import { formatRollingError } from '../../rolling/rollingErrors.ts';
 import type { RollingUpdateHost } from '../../rolling/rollingUpdateHost.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -42,14 +43,19 @@ async function start(
   const title = (preview.mode === 'reboot' ? messages.startReboot : messages.startUpdate)({
     cluster: clusterDisplayName(model, entry),
   });
-  const lines = [
-    ...consequences(preview),
-    ...(entry.connection.kind === 'proxmox' ? [messages.keepEditorOpen()] : []),
-  ];
+  const { ranked_findings: ranked } = preview;
+  const notes = consequences(preview);
+  const dialog = {
+    title,
+    preview: ranked && toPreview(ranked, { vmids: [], notes }),
+    lines: [
+      ...(ranked === undefined ? notes : []),
+      ...(entry.connection.kind === 'proxmox' ? [messages.keepEditorOpen()] : []),
+    ],
+  };
   const button =
     preview.shutdown_vmids.length === 0 ? messages.startButton() : messages.startWithShutdownButton();
-  if ((await confirmOnCluster(context, clusterId, { title, lines }, { start: button })) === undefined)
-    return null;
+  if ((await confirmOnCluster(context, clusterId, dialog, { start: button })) === undefined) return null;
   const runUuid = context.newUuid();
   context.startedRollingUpdates.add(runUuid);
   return access.active.intent.rolling

@@ -39,7 +39,7 @@ export const effectMessages = defineFindings('effect', {
   nodeReboots: outage('Downtime', 'The node will be rebooted'),
   nodeShutsDown: outage('Downtime', 'The node will stay off until it is powered on'),
   guestsGoDown: outage('Running guests', '{names} will be shut down'),
-  haGuestsGoDown: outage('HA guests', 'HA will shut down or move {names}'),
+  haGuestsGoDown: outage('HA guests', 'HA will stop or, if it can, move {names}'),
   wakes: informs('Power', 'Will be woken'),
   startsService: informs('Service', '{service} will be started'),
   joinsHa: informs('HA', 'Will manage the guest'),
