@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { lazyObject } from '../lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { startObstacleSchema } from './guests/startObstacle.ts';
+import { lostMountSchema, servedStorageSchema } from './storage/storageNeeds.ts';
 
 /** The results of the aggregator's background checks of a cluster. Times are epoch milliseconds. */
 
@@ -204,6 +205,16 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The storages that are disabled.'),
+  servedStorages: z
+    .array(servedStorageSchema)
+    .optional()
+    .catch(undefined)
+    .describe('The storages that a guest of this cluster is proven to serve. Omitted if there are none.'),
+  lostMounts: z
+    .array(lostMountSchema)
+    .optional()
+    .catch(undefined)
+    .describe('The directory storages that are no longer mounted. Omitted if there are none.'),
   startObstacles: z
     .array(startObstacleSchema)
     .optional()

@@ -39,7 +39,7 @@ interface ServedData {
 }
 
 /** These types spread their data over several servers. */
-const distributedTypes = ['rbd', 'cephfs', 'glusterfs', 'drbd'];
+export const distributedTypes = ['rbd', 'cephfs', 'glusterfs', 'drbd'];
 
 /**
  * The one model of what is stored on what in a cluster: volume, storage, pool, disk and machine.

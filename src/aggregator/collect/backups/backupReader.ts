@@ -3,9 +3,11 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { minuteMs } from '../../../base/units.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { ServedStorage } from '../../../contract/model/storage/storageNeeds.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { defaultThresholds } from '../../../contract/model/usageLevel.ts';
 import { SharedHardware } from '../../../domain/backups/sharedHardware.ts';
+import { findServedStorages } from '../../../domain/hardware/servedStorages.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { isTimeZone } from '../../../pve/calendarEvent.ts';
@@ -66,6 +68,8 @@ export interface BackupReaderOptions {
   readonly permissions: () => PvePermissions | null;
   /** Returns the thresholds with their overrides. Default: those in the cluster's record. */
   readonly thresholds?: () => ClusterThresholds;
+  /** Publishes the records at once. */
+  readonly publishNow?: () => void;
   readonly internalError: (error: unknown) => void;
 }
 
@@ -86,6 +90,8 @@ export class BackupReader implements Disposable {
   readonly settings: ClusterSettings;
   readonly thaws: FailedThaws;
   readonly earlierFindings = new EarlierFindings();
+  /** The storages that guests serve, according to the last storage map. */
+  servedStorages: ServedStorage[] = [];
   readonly #options: BackupReaderOptions;
   readonly #deletedGuests = new DeletedGuests();
   readonly #history = new BackupHistory();
@@ -289,6 +295,11 @@ export class BackupReader implements Disposable {
 
   /** Sets what is stored on what. The next round evaluates it. */
   useStorageMap(map: StorageMap): void {
+    const served = findServedStorages(map);
+    if (!deepEqual(served, this.servedStorages)) {
+      this.servedStorages = served;
+      this.#options.publishNow?.();
+    }
     if (deepEqual([...map.storedOn], [...(this.#sharedHardware?.map.storedOn ?? [])])) return;
     this.#sharedHardware = new SharedHardware(map);
     this.#revision += 1;

@@ -1,5 +1,7 @@
 import * as z from 'zod';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
+import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { servedStorageSchema } from '../../../contract/model/storage/storageNeeds.ts';
 import type { AccessSubject } from '../access/accessSubject.ts';
 import type { BackgroundCheck } from '../checks/check.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';
@@ -21,6 +23,7 @@ export const savedBackupsSchema = z.object({
   jobMembership: jobMembershipSchema.optional().catch(undefined),
   backupFindings: savedFindingsSchema.optional().catch(undefined),
   failedThawTasks: z.array(z.string()).readonly().catch([]),
+  servedStorages: z.array(servedStorageSchema).optional().catch(undefined),
 });
 type SavedBackups = z.infer<typeof savedBackupsSchema>;
 
@@ -65,6 +68,11 @@ export class BackupSubject implements Subject<SavedBackups> {
     };
   }
 
+  evaluate(): Partial<HealthChecks> {
+    const { servedStorages } = this.tracker.reader;
+    return servedStorages.length === 0 ? {} : { servedStorages };
+  }
+
   save(): SavedBackups {
     const { tracker } = this;
     return {
@@ -75,14 +83,22 @@ export class BackupSubject implements Subject<SavedBackups> {
         tracker.reader.inspector.vmidsWithFinding,
       ),
       failedThawTasks: tracker.reader.thaws.upids,
+      ...this.evaluate(),
     };
   }
 
-  restore({ backupJobs, jobMembership, backupFindings, failedThawTasks }: SavedBackups): void {
+  restore({
+    backupJobs,
+    jobMembership,
+    backupFindings,
+    failedThawTasks,
+    servedStorages = [],
+  }: SavedBackups): void {
     if (backupJobs !== null) this.tracker.reader.restore(backupJobs);
     if (jobMembership !== undefined) this.tracker.membership = jobMembership;
     if (backupFindings !== undefined) this.tracker.reader.restoreFindings(backupFindings);
     this.tracker.reader.thaws.upids = failedThawTasks;
+    this.tracker.reader.servedStorages = servedStorages;
   }
 
   dispose(): void {

@@ -1,0 +1,74 @@
+import * as z from 'zod';
+import { lazyObject } from '../../lazyObject.ts';
+
+/** What storages depend on, as far as Proxmox's lists do not show it. */
+
+/** A storage that a guest of the same cluster is proven to serve, such as the share of a NAS in a VM. */
+export const servedStorageSchema = lazyObject(() => ({
+  storage: z.string().describe('The name of the storage.'),
+  vmid: z.number().describe('The guest that serves it.'),
+  users: z.array(z.number()).describe('The other guests with a disk or a bind mount on it.'),
+}));
+export type ServedStorage = z.infer<typeof servedStorageSchema>;
+
+/** A directory storage that was on another file system, and is now on the system disk of a node. */
+export const lostMountSchema = lazyObject(() => ({
+  storage: z.string().describe('The name of the storage.'),
+  node: z.string(),
+  formerBytes: z.number().describe('The size of the file system that was mounted.'),
+  path: z.string().optional().catch(undefined).describe('The directory of the storage, if it is known.'),
+}));
+export type LostMount = z.infer<typeof lostMountSchema>;
+
+/** A guest that needs a storage, and the guest that serves that storage. */
+export interface StorageUser {
+  readonly vmid: number;
+  readonly storage: string;
+  readonly server: number;
+}
+
+/**
+ * Returns the guests that lose a storage while these guests are down, also through further serving guests. A user comes
+ * after the guest through which it was found.
+ */
+export function usersOfServers(served: readonly ServedStorage[], vmids: Iterable<number>): StorageUser[] {
+  const down = new Set(vmids);
+  const found: StorageUser[] = [];
+  const servers = new Set(served.map(({ vmid }) => vmid));
+  // The loop also visits the guests that it adds.
+  for (const server of down) {
+    if (!servers.has(server)) continue;
+    for (const { storage, users } of served.filter(({ vmid }) => vmid === server))
+      for (const vmid of users) {
+        if (!down.has(vmid)) found.push({ vmid, storage, server });
+        down.add(vmid);
+      }
+  }
+  return found;
+}
+
+/** Returns the guests that must run for a guest to reach its disks, the nearest first. */
+export function serversOfUser(served: readonly ServedStorage[], vmid: number): number[] {
+  const needed = new Set([vmid]);
+  for (const user of needed)
+    for (const { vmid: server, users } of served) if (users.includes(user)) needed.add(server);
+  return [...needed].slice(1);
+}
+
+/** Sorts guests so that each comes after those that serve its storages. Otherwise, they keep their order. */
+export function serversFirst<Item extends { readonly vmid?: number | undefined }>(
+  served: readonly ServedStorage[],
+  items: readonly Item[],
+): Item[] {
+  const sorted: Item[] = [];
+  const visited = new Set<Item>();
+  const visit = (item: Item): void => {
+    if (visited.has(item)) return;
+    visited.add(item);
+    for (const server of item.vmid === undefined ? [] : serversOfUser(served, item.vmid))
+      items.filter(({ vmid }) => vmid === server).forEach(visit);
+    sorted.push(item);
+  };
+  items.forEach(visit);
+  return sorted;
+}
