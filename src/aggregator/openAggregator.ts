@@ -1,6 +1,7 @@
 import { type Clock, createScopedClock } from '../base/clock.ts';
 import type { FleetRecords } from '../contract/model/fleet.ts';
 import type { ClusterReplication } from '../contract/model/storage/replicationJob.ts';
+import type { ServedStorage } from '../contract/model/storage/storageNeeds.ts';
 import type { GuestConditions } from '../domain/states/guestConditions.ts';
 import type { AggregatorOptions, WriteServices } from './aggregatorOptions.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
@@ -128,6 +129,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       storedEvidence: storedEvidence(key),
       reloadOwners: (): void => collector.reloadOwners(key),
       readStorageConditions: (): Promise<GuestConditions> => readStorageConditions(collector, key),
+      readServedStorages: (): Promise<readonly ServedStorage[]> => backups.servedStorages.read(key),
+      knownServedStorages: (): readonly ServedStorage[] =>
+        collector.backups(key)?.reader.servedStorages ?? [],
       knownReplication: (): ClusterReplication | undefined =>
         collector.records(key)?.clusters[0]?.replication,
       startMonitor: (): StartMonitor | undefined => collector.startMonitor(key),

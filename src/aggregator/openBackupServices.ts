@@ -9,6 +9,7 @@ import { BackupInventory } from './collect/backups/backupInventory.ts';
 import type { BackupSources } from './collect/details/fleetBackups.ts';
 import { LostGuestFinder } from './collect/details/lostGuestFinder.ts';
 import { saveBackupInventories } from './collect/details/saveBackupInventories.ts';
+import { ServedStorageReader } from './collect/details/servedStorageReader.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import { StorageMaps } from './collect/hardware/storageMaps.ts';
 import type { ResolvedConfig } from './config/config.ts';
@@ -27,6 +28,7 @@ export interface BackupServicesOptions {
 export interface BackupServices extends Disposable {
   readonly sources: BackupSources;
   readonly lostGuests: LostGuestFinder;
+  readonly servedStorages: ServedStorageReader;
   /** Applies the backup servers of a reloaded configuration. */
   configure(config: ResolvedConfig): Promise<void>;
 }
@@ -84,5 +86,6 @@ export async function openBackupServices(
   await configure(config);
   const clusterKeys = () => collector.readers.map(({ key }) => key);
   const lostGuests = new LostGuestFinder({ sources, recoveries: store?.recoveries, clusterKeys, clock });
-  return { sources, lostGuests, configure, dispose: () => disposables.dispose() };
+  const servedStorages = new ServedStorageReader(collector, sources, clock);
+  return { sources, lostGuests, servedStorages, configure, dispose: () => disposables.dispose() };
 }

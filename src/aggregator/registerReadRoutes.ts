@@ -49,6 +49,8 @@ export function registerReadRoutes(
     collector,
     maxAgeMs: options.maxAgeMs ?? 5_000,
     waitMs: options.fleetTimeoutMs ?? 2_000,
+    readServedStorages: (cluster: string) =>
+      options.intentClusters?.find(({ key }) => key === cluster)?.api.readServedStorages?.(),
   };
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);

@@ -26,6 +26,8 @@ type StoreAccess = (
   | 'readClaimedMacs'
   | 'readNamedBackups'
   | 'readStorageConditions'
+  | 'readServedStorages'
+  | 'knownServedStorages'
 >;
 
 /**

@@ -33,7 +33,7 @@ export function planGuestSteps(
   given: CommonOptions,
 ): StepPlan {
   const isHa = isHaOperation(operation);
-  const ordered = isHa ? guests : sortForRun(operation, guests);
+  const ordered = isHa ? guests : sortForRun(operation, guests, ({ storageServers = [] }) => storageServers);
   const steps = ordered.map(({ vmid, name }) => ({ operation, vmid, name, options }));
   const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
   const impact = guestOperationImpact(operation, reported, options);

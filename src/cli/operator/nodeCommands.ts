@@ -6,12 +6,15 @@ import { withPreview } from '../../ui/changes/applyConfirmation.ts';
 import { operationCommandMessages } from '../../ui/flows/operations/operationCommandMessages.ts';
 import { fetchPreview, previewLines } from '../../ui/operations/consequenceText.ts';
 import {
+  cutOffUsers,
   drainLines,
   drainPreview,
   drainSteps,
   drainSummary,
+  isShutDown,
   maxConcurrentMigrations,
   remainingGuestLines,
+  stoppedUserLines,
   undecidedSteps,
 } from '../../ui/operations/drainText.ts';
 import { nodeConfirmation } from '../../ui/operations/operationConfirmation.ts';
@@ -33,11 +36,16 @@ import { clusterOfNodes, readGuests } from './targets.ts';
 const withNode = (command: Command): Command =>
   withYes(withCluster(command)).argument('<NODE>').option('--dry-run', messages.dryRunOption());
 
-export const drainCommand = defineCommand<{ readonly allowShutdown?: string; readonly acceptRisks?: true }>(
+export const drainCommand = defineCommand<{
+  readonly allowShutdown?: string;
+  readonly acceptRisks?: true;
+  readonly stopUsers?: true;
+}>(
   (command) =>
     withNode(command)
       .option('--allow-shutdown <VMIDS>', rollingCliMessages.allowShutdownOption())
-      .option('--accept-risks', messages.acceptRisksOption()),
+      .option('--accept-risks', messages.acceptRisksOption())
+      .option('--stop-users', messages.stopUsersOption()),
   async (server, [node = ''], options) => {
     const allowed = allowedShutdowns(options);
     const cluster = await clusterOfNodes(server, [node], options.cluster);
@@ -46,16 +54,20 @@ export const drainCommand = defineCommand<{ readonly allowShutdown?: string; rea
       plan,
       allowed,
       options.acceptRisks ? undecidedSteps(plan).map(({ vmid }) => vmid) : [],
+      options.stopUsers,
     );
     const preview = drainPreview(plan, steps);
+    const lines = [...drainLines(plan), ...stoppedUserLines(plan, steps)];
     if (options.dryRun || steps.length === 0) {
       if (preview !== null && process.stdout.isTTY && !options.json)
         printPreview(process.stdout, preview, true);
-      else printResult(options, toWire(drainPlanSchema, plan), () => drainLines(plan));
-      return steps.length === plan.steps.length ? exitCodes.ok : exitCodes.blocked;
+      else printResult(options, toWire(drainPlanSchema, plan), () => lines);
+      const isComplete = plan.steps.every(({ vmid }) => steps.some((step) => step.vmid === vmid));
+      const freezesUsers = cutOffUsers(plan.steps, steps).some(({ vmid }) => !isShutDown(steps, vmid));
+      return isComplete && !freezesUsers ? exitCodes.ok : exitCodes.blocked;
     }
     const isPreviewed = preview !== null && showsPreviews();
-    if (!isPreviewed) printNotes(...drainLines(plan));
+    if (!isPreviewed) printNotes(...lines);
     const shutdowns = plan.steps.flatMap(({ action, vmid }) => (action === 'shutdown' ? vmid : []));
     if (shutdowns.some((vmid) => !allowed.includes(vmid))) {
       if (isPreviewed) printPreview(process.stderr, preview, true);

@@ -144,7 +144,13 @@ function outcomeLines(
 ): string[] {
   const table = tableLines(messages.outcomeColumns(), [
     ...otherRows,
-    ...frozen.map(({ sid, name }) => [sid, name, 'frozen', null, messages.storageBlocks()]),
+    ...frozen.map(({ sid, name, storage, servedBy }) => [
+      sid,
+      name,
+      'frozen',
+      null,
+      servedBy === undefined ? messages.storageBlocks() : messages.serverDown({ storage, server: servedBy }),
+    ]),
     ...resources.map(({ sid, name, outcome, to, reason }) => [sid, name, outcome, to, reason]),
   ]);
   return [...brokenRules, ...missingInputs, ...(table.length === 0 ? [] : ['', ...table])];

@@ -21,7 +21,7 @@ import { rollingCliMessages as messages } from './rollingCliMessages.ts';
 
 /** The arguments of the `rolling-update` command. */
 
-const previewOptions = ['rebootOnly', 'alwaysReboot', 'acceptRisks', 'node'];
+const previewOptions = ['rebootOnly', 'alwaysReboot', 'acceptRisks', 'stopUsers', 'node'];
 const execOptions = ['exec', 'execTimeout'];
 
 /** The help text and the action-specific options of each action. */
@@ -47,6 +47,7 @@ interface Options extends ServerOptions {
   readonly rebootOnly?: true;
   readonly alwaysReboot?: true;
   readonly acceptRisks?: true;
+  readonly stopUsers?: true;
   readonly node?: string[];
   readonly step?: string;
   readonly allowShutdown?: string;
@@ -77,6 +78,7 @@ export function createRollingCommand(program: string): Command {
     .option('--reboot-only', messages.rebootOnlyOption())
     .option('--always-reboot', messages.alwaysRebootOption())
     .option('--accept-risks', messages.acceptRisksOption())
+    .option('--stop-users', messages.stopUsersOption())
     .option('--node <NAME>', messages.nodeOption(), collect)
     .option('--allow-shutdown <VMIDS>', messages.allowShutdownOption())
     .option('--yes', messages.yesOption())
@@ -121,6 +123,7 @@ export function toPreviewRequest({
   rebootOnly,
   alwaysReboot,
   acceptRisks,
+  stopUsers,
   node,
 }: Options): RollingPreviewRequest {
   if (cluster === undefined) throw new UsageError(messages.clusterRequired());
@@ -129,6 +132,7 @@ export function toPreviewRequest({
     mode: rebootOnly === true ? 'reboot' : 'update',
     ...(alwaysReboot === true ? { always_reboot: true } : {}),
     ...(acceptRisks === true ? { accept_risks: true } : {}),
+    ...(stopUsers === true ? { stop_users: true } : {}),
     ...(node === undefined ? {} : { nodes: node }),
   };
 }

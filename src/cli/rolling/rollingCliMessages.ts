@@ -21,6 +21,7 @@ export const rollingCliMessages = defineMessages('cliRolling', {
   clusterOption: 'name of the cluster',
   rebootOnlyOption: 'reboot each node without installing updates',
   alwaysRebootOption: 'reboot each node even if its update does not require it',
+  stopUsersOption: 'before shutting down a guest that serves a storage, shut down the guests that use it',
   acceptRisksOption: 'migrate guests even if the migration is risky, instead of shutting them down',
   nodeOption: 'node to include; nodes are processed in the order given (repeatable; default: all nodes)',
   allowShutdownOption: 'comma-separated VMIDs of the guests that may be shut down',

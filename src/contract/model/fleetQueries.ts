@@ -37,6 +37,11 @@ export const guestStateSchema = guestSchema
       .describe(
         'On request, the IP addresses without prefix length, IPv4 first. `null` if they have not been read.',
       ),
+    storageServers: z
+      .array(z.number())
+      .optional()
+      .catch(undefined)
+      .describe('The guests that serve the storages of its disks. Omitted if none is known.'),
     state: z.enum(effectiveStates).catch('unknown').describe('What the guest is really doing.'),
     reportedStatus: lenientText.describe('The status that Proxmox reports, which can be minutes old.'),
     ...displayedStateFields,

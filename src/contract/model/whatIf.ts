@@ -108,7 +108,7 @@ export const whatIfSchema = lazyObject(() => ({
     .default(null)
     .describe('The I/O on Ceph afterward. `null` if no running guest uses Ceph.'),
   frozen: lenientRows(frozenGuestSchema).describe(
-    'Guests on the remaining nodes that hang, because their Ceph storage blocks.',
+    'Guests on the remaining nodes that hang, because their Ceph storage blocks, or the guest that serves their storage stays down.',
   ),
   targets: lenientRows(targetNodeSchema).describe('The remaining nodes with their predicted load.'),
   brokenRules: lenientRows(z.string()).describe('One sentence for each rule that will be violated.'),

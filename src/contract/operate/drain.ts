@@ -24,6 +24,15 @@ export const drainStepSchema = lazyObject(() => ({
   possible_target: z.string().optional().catch(undefined),
   /** Why the guest cannot simply be migrated, or what could not be checked on the target. */
   reason: lenientText,
+  storage_users: z
+    .array(
+      z.object({ vmid: z.number(), name: lenientText, kind: openEnum(['qemu', 'lxc']), node: lenientText }),
+    )
+    .optional()
+    .catch(undefined)
+    .describe(
+      'For a guest that serves a storage: the running guests that need it, in the order in which to shut them down.',
+    ),
 }));
 export type DrainStep = z.infer<typeof drainStepSchema>;
 

@@ -18,6 +18,12 @@ export type Effect =
       /** Proxmox stops the guest if it runs, and starts it again, without reporting whether that start has failed. */
       readonly kind: 'restartGuest';
     }
+  | {
+      /** The guest does not respond for a while, and then continues or boots again. */
+      readonly kind: 'interruptGuest';
+      /** Set if the change interrupts only a container. */
+      readonly ifKind?: 'lxc';
+    }
   | { readonly kind: 'takeNodeAway'; readonly acceptedRisks: readonly OutageRiskKind[] | undefined }
   | {
       /** The node starts its guests that have Start at boot. */

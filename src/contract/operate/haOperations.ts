@@ -147,6 +147,7 @@ export const haOperations = {
     progressTitle: messages.relocateWithHaProgress(),
     command: 'proxbox.ha.relocate',
     cli: { summary: messages.relocateWithHaSummary() },
+    effects: (options) => [...migrate.effects(options), { kind: 'interruptGuest' }],
     warning: messages.relocateWithHaWarning(),
   },
   arm_ha: {

@@ -47,7 +47,7 @@ const wireStepSchema = lazyStrictObject(() => ({
   verb: z.enum(operationNames),
   /** Target guest, or the free VMID that `restore` creates. */
   vmid: z.number().int().min(1).max(999_999_999).optional(),
-  /** Target node of a node operation or of `restore`. */
+  /** Target node of a node operation or of `restore`. In a drain, the node of a guest to shut down elsewhere. */
   node: z.string().min(1).max(63).optional(),
   /**
    * Name of an HA group or rule. For a guest, the expected name; the step is rejected if the guest has another name.
@@ -123,10 +123,10 @@ export const stepCheckSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('For a refused step: further options with which its guards have passed, such as `without`.'),
-  stop_risk: openEnum(['loses_data', 'stays_down'])
+  stop_risk: openEnum(['loses_data', 'stays_down', 'freezes_users'])
     .optional()
     .describe(
-      'Set if the step stops a guest that could not start again, which the first note names. `loses_data`: the guest may hold the last copy of a disk.',
+      'Set if the step stops a guest that could not start again, which the first note names. `loses_data`: the guest may hold the last copy of a disk. `freezes_users`: it could start again, but serves the storage of running guests.',
     ),
 }));
 export type StepCheck = z.infer<typeof stepCheckSchema>;

@@ -67,6 +67,8 @@ export const plannedNodeSchema = lazyObject(() => ({
   /** The running guests. */
   guests: lenientRows(plannedGuestSchema),
   /** Number of stopped guests, which stay on the node. */
+  /** The guests whose storage is served by a guest that will be shut down. Omitted if there are none. */
+  storage_users: z.array(z.number()).optional().catch(undefined),
   stopped_guests: lenientNumber,
   /** The votes while the node is down. `remains_quorate` is whether the cluster keeps quorum, or `null` if unknown. */
   quorum: z.object({ remains_quorate: lenientFlag, votes_after: lenientNumber, needed_votes: lenientNumber }),

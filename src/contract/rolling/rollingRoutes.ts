@@ -31,6 +31,12 @@ export const rollingPreviewRequestSchema = lazyStrictObject(() => ({
     .describe(
       'Migrates the guests whose best target has a risk, such as little memory, instead of shutting them down.',
     ),
+  stop_users: z
+    .boolean()
+    .optional()
+    .describe(
+      'Before it shuts down a guest that serves a storage, shuts down the guests that use that storage, and starts them again afterward. Since 0.9.0.',
+    ),
 }));
 export type RollingPreviewRequest = z.infer<typeof rollingPreviewRequestSchema>;
 

@@ -34,6 +34,7 @@ function clusterFields(cluster: Cluster): unknown[] {
     fencing.sinceMs,
     placementModel,
     missingReadPrivileges,
+    cluster.checks?.servedStorages,
     Object.entries(sections).map(([list, { state, droppedRows }]) => [list, state, droppedRows]),
   ];
 }

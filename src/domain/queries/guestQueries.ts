@@ -1,6 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { GuestQueryResult, GuestState } from '../../contract/model/fleetQueries.ts';
+import { serversOfUser } from '../../contract/model/storage/storageNeeds.ts';
 import { displayedState } from '../effective/displayedState.ts';
 import { effectiveState } from '../effective/effectiveState.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
@@ -164,6 +165,8 @@ export function knownNodeNames(model: FleetModel, { id }: ClusterEntry): string[
 function toGuestState(model: FleetModel, { id, guest, protection }: QueriedGuest): GuestState {
   const { cluster, vmid, kind, name, node, tags, pool, haManaged } = guest;
   const { code, label, explanation, nextStep } = displayedState(model, id) ?? notReportedState();
+  const served = model.cluster(model.clusterIdOf(id) ?? '')?.checks?.servedStorages;
+  const storageServers = served === undefined ? [] : serversOfUser(served, vmid);
   return {
     cluster,
     vmid,
@@ -174,6 +177,7 @@ function toGuestState(model: FleetModel, { id, guest, protection }: QueriedGuest
     pool,
     haManaged,
     ...(guest.isCopyInUse === true && { isCopyInUse: true }),
+    ...(storageServers.length > 0 && { storageServers }),
     state: effectiveState(model, id),
     reportedStatus: guest.status,
     code,

@@ -19,8 +19,9 @@ import { predictionMessages } from './predictionMessages.ts';
 import { startCaveats } from './predictStarts.ts';
 import { readinessMessages } from './readinessMessages.ts';
 import { explainNoEligibleNode, violatedRules } from './ruleViolations.ts';
+import { frozenUsers, serversOn } from './serverOutage.ts';
 import { simulateDrain } from './simulateRounds.ts';
-import { createOutagePredictor } from './storageOutage.ts';
+import { createOutagePredictor, mergeFrozen } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 
 /**
@@ -60,6 +61,14 @@ export function maintenanceReadiness(
     drainBlocker(snapshot, node) === null ? departingGuests.map(({ sid }) => sid) : [],
   );
   const outage = createOutagePredictor(snapshot)(stoppedNodes, migrated);
+  const stopped = new Set(stoppedNodes);
+  // Without a drain, it is not known which guests will stay.
+  const stranded = drainBlocker(snapshot, node) === null ? serversOn(snapshot, stopped) : [];
+  const users = frozenUsers(
+    snapshot,
+    stranded.filter((server) => !migrated.has(sidOf(server))),
+    (guest) => isGuestActive(guest) && (!stopped.has(guest.node ?? '') || migrated.has(sidOf(guest))),
+  );
   const missingInputs = [
     ...inputCaveats,
     ...outage.caveats,
@@ -79,7 +88,7 @@ export function maintenanceReadiness(
     resources: affected,
     remainingGuests,
     ceph: outage.ceph,
-    frozen: outage.frozen,
+    frozen: mergeFrozen(outage.frozen, users),
     targets: predictTargetLoads(snapshot.nodes, localResources.guestOf, new Set([node]), outcomes),
     brokenRules: affected.some(({ outcome }) => outcome === 'waits' || outcome === 'unknown')
       ? []

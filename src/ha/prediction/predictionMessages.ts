@@ -59,6 +59,11 @@ export const storageOutageMessages = defineMessages('storageOutage', {
   storageBlocks: 'It cannot start because I/O on storage {storage} will block. {reason}',
   storageUncertain: 'Cannot determine whether storage {storage} will accept I/O. {reason}',
   guestsFreeze: '{count} running {count:guest|guests} will freeze: {guests}.',
+  serverDown: 'It cannot start because {server}, which serves storage {storage}, will be down.',
+  serverRestarts:
+    'It can start only after {server}, which serves storage {storage}, has restarted. HA does not wait for that.',
+  guestsFreezeUntilRestart:
+    '{count} running {count:guest|guests} will freeze until HA has restarted the server of {count:its|their} storage: {guests}.',
   guestsProbablyFreeze: '{count} running {count:guest|guests} will probably freeze: {guests}.',
   guestFreezeUnknown:
     'Cannot determine whether {count} running {count:guest|guests} will freeze, because {count:its configuration has|their configurations have} not been loaded.',

@@ -125,6 +125,12 @@ export function applyOutage(
     : { ...outcome, outcome: 'unknown', reason: storageOutageMessages.storageUncertain(params) };
 }
 
+/** Joins lists of frozen guests. A guest keeps its first cause. */
+export function mergeFrozen(first: readonly FrozenGuest[], second: readonly FrozenGuest[]): FrozenGuest[] {
+  const listed = new Set(first.map(({ sid }) => sid));
+  return [...first, ...second.filter(({ sid }) => !listed.has(sid))];
+}
+
 /** Returns a sentence that lists the guests that will freeze, or an empty array if there are none. */
 export function describeFrozen(
   frozen: readonly FrozenGuest[],

@@ -15,8 +15,9 @@ import { predictStarts, startCaveats } from './predictStarts.ts';
 import { isQuoratePartition, quorumAfter } from './quorumAfter.ts';
 import { type ReportedServices, reportedServices } from './reportedServices.ts';
 import { violatedRules } from './ruleViolations.ts';
+import { applyServerFailure } from './serverOutage.ts';
 import { simulateRecovery } from './simulateRecovery.ts';
-import { applyOutage, createOutagePredictor, describeFrozen } from './storageOutage.ts';
+import { applyOutage, createOutagePredictor, describeFrozen, mergeFrozen } from './storageOutage.ts';
 import { predictTargetLoads } from './targetLoads.ts';
 import { timelineOf } from './timeline.ts';
 import { outcomeWithoutQuorum, quorumLoss } from './withoutQuorum.ts';
@@ -104,7 +105,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
   const downNodes = new Set([...offline, ...(loss?.selfFencingNodes ?? [])]);
   const outage = prepared.predictOutage(downNodes);
   const initialOutage = downNodes.size === offline.size ? outage : prepared.predictOutage(offline);
-  const outcomes = (
+  const haOutcomes = (
     recovery !== null
       ? predictStarts(
           { ...recovery, outcomes: recovery.outcomes.map((outcome) => markUnpredictable(outcome, prepared)) },
@@ -121,7 +122,10 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     .map((outcome) => applyNodeFailure(outcome, downNodes, prepared))
     .filter(({ outcome }) => outcome !== 'stays')
     .map((outcome) => applyOutage(outcome, localResources.guestOf(outcome.sid), outage));
-  const affected = new Set([...outcomes, ...outage.frozen].map(({ sid }) => sid));
+  const servers = applyServerFailure(snapshot, downNodes, haOutcomes);
+  const { outcomes } = servers;
+  const frozen = mergeFrozen(outage.frozen, servers.frozen);
+  const affected = new Set([...outcomes, ...frozen].map(({ sid }) => sid));
   missingInputs.push(
     ...outage.caveats,
     ...(recovery?.caveats ?? []),
@@ -141,7 +145,7 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
     resources: outcomes,
     unaffectedCount: snapshot.resources.filter(({ sid }) => !affected.has(sid)).length,
     ceph: outage.ceph,
-    frozen: outage.frozen,
+    frozen,
     unmanaged: unmanaged
       .filter(({ node }) => node !== null && downNodes.has(node))
       .map(({ vmid, name, node, kind }) => ({ vmid, name, node, kind })),
@@ -155,7 +159,11 @@ function predict(prepared: PreparedSnapshot, nodeNames: readonly string[]): What
       isMasterLost: offline.has(snapshot.cluster.master.node ?? ''),
       selfFencingNodes: [...(loss?.selfFencingNodes ?? [])],
       isDisarmed,
-      storageEvents: [...reasonsFor(initialOutage.ceph, 'blocks'), ...describeFrozen(initialOutage.frozen)],
+      storageEvents: [
+        ...reasonsFor(initialOutage.ceph, 'blocks'),
+        ...describeFrozen(mergeFrozen(initialOutage.frozen, servers.frozen)),
+        ...servers.events,
+      ],
       outcomes,
     }),
   };

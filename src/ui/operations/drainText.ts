@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ChangePreview } from '../../contract/changePreview.ts';
-import { about } from '../../contract/findingCatalog.ts';
+import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
@@ -18,6 +18,8 @@ import { nodeImpactMessages } from './nodeImpactMessages.ts';
 export const maxConcurrentMigrations = 2;
 
 const maxListed = 10;
+/** The server's finding that the users of a guest's storages will freeze. */
+const usersFreezeCode = 'storageUsers.freeze';
 
 /** Describes a drain plan: which guests will be migrated, and which will be shut down and why. */
 export function drainLines({
@@ -62,8 +64,15 @@ export function drainLines({
 export function drainPreview(plan: DrainPlan, chosen: readonly OperationStep[] = []): ChangePreview | null {
   const { ranked_findings: planned, steps } = plan;
   if (planned === undefined) return null;
+  const users = cutOffUsers(steps, chosen);
+  const stoppedUsers = users.filter(({ vmid }) => isShutDown(chosen, vmid));
+  const isStoppedUser = (vmid: number | undefined): boolean =>
+    stoppedUsers.some((user) => user.vmid === vmid);
   const findings = planned.flatMap((finding) => {
     const { subject } = finding;
+    if (isStoppedUser(subject?.vmid)) return [];
+    const own = steps.find(({ vmid }) => vmid === subject?.vmid)?.storage_users;
+    if (finding.code === usersFreezeCode && own?.every(({ vmid }) => isStoppedUser(vmid))) return [];
     const step = undecidedSteps(plan).find(({ vmid }) => vmid === subject?.vmid);
     const operation = step && chosen.find(({ vmid }) => vmid === step.vmid)?.operation;
     if (step === undefined || operation === undefined || finding.explanation !== (step.reason ?? undefined))
@@ -74,8 +83,12 @@ export function drainPreview(plan: DrainPlan, chosen: readonly OperationStep[] =
         : nodeImpactMessages.shutDownByChoice();
     return about(subject, sentenceFindings('outage', [text]));
   });
+  for (const user of stoppedUsers)
+    findings.push(
+      ...about(toGuestSubject(user), sentenceFindings('outage', [nodeImpactMessages.shutDownBeforeServer()])),
+    );
   const moves = steps.flatMap((step) =>
-    step.action === 'migrate'
+    step.action === 'migrate' && !isStoppedUser(step.vmid)
       ? nodeImpactMessages.guestToNode({ guest: formatGuestLabel(step), node: step.target ?? '' })
       : [],
   );
@@ -114,20 +127,76 @@ export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[]
  *
  * @param vmidsToShutDown the undecided guests that the user chose to shut down.
  * @param vmidsToMigrate those that the user chose to migrate despite the risk. The others keep running.
+ * @param stopsUsers whether a guest that serves a storage is shut down only after all users of that storage.
  */
 export function drainSteps(
   { steps }: Pick<DrainPlan, 'steps'>,
   vmidsToShutDown: readonly number[] = [],
   vmidsToMigrate: readonly number[] = [],
+  stopsUsers = false,
 ): OperationStep[] {
-  return steps.flatMap(({ action, vmid, name, target, possible_target: possibleTarget }): OperationStep[] => {
-    if (action === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
-      return [{ operation: 'migrate', vmid, name, options: { target: possibleTarget } }];
-    if (action === 'migrate' && target !== null)
-      return [{ operation: action, vmid, name, options: { target } }];
-    return action === 'shutdown' || (action === 'undecided' && vmidsToShutDown.includes(vmid))
-      ? [{ operation: 'shutdown', vmid, name }]
-      : [];
+  const chosen = steps.flatMap(
+    ({ action, vmid, name, target, possible_target: possibleTarget }): OperationStep[] => {
+      if (action === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
+        return [{ operation: 'migrate', vmid, name, options: { target: possibleTarget } }];
+      if (action === 'migrate' && target !== null)
+        return [{ operation: action, vmid, name, options: { target } }];
+      return action === 'shutdown' || (action === 'undecided' && vmidsToShutDown.includes(vmid))
+        ? [{ operation: 'shutdown', vmid, name }]
+        : [];
+    },
+  );
+  return stopsUsers ? withUserShutdowns(steps, chosen) : chosen;
+}
+
+/** Returns the guests whose storage a drain's shutdowns take away, in the order in which to shut them down. */
+export function cutOffUsers(steps: readonly DrainStep[], chosen: readonly OperationStep[]) {
+  const users = steps.flatMap((step) => (isShutDown(chosen, step.vmid) ? (step.storage_users ?? []) : []));
+  return [...new Map(users.map((user) => [user.vmid, user])).values()];
+}
+
+/** Returns the line that names the users that a drain shuts down beyond its plan, if there are any. */
+export function stoppedUserLines(
+  { steps }: Pick<DrainPlan, 'steps'>,
+  chosen: readonly OperationStep[],
+): string[] {
+  const planned = drainSteps({ steps });
+  const users = cutOffUsers(steps, chosen).filter(
+    ({ vmid }) => isShutDown(chosen, vmid) && !isShutDown(planned, vmid),
+  );
+  return users.length === 0
+    ? []
+    : [nodeImpactMessages.usersStopFirst({ guests: users.map(formatGuestLabel).join(', ') })];
+}
+
+/** Returns whether steps shut a guest down. */
+export function isShutDown(steps: readonly OperationStep[], vmid: number): boolean {
+  return steps.some((step) => step.vmid === vmid && step.operation === 'shutdown');
+}
+
+/** A user is shut down instead of migrated. If that fails, its server keeps running. */
+function withUserShutdowns(steps: readonly DrainStep[], chosen: readonly OperationStep[]): OperationStep[] {
+  const users = cutOffUsers(steps, chosen);
+  const isUser = ({ vmid }: OperationStep): boolean => users.some((user) => user.vmid === vmid);
+  const others = chosen.filter((step) => !isUser(step));
+  // The migrations come first, so that the users are down as briefly as possible.
+  const ordered: OperationStep[] = [
+    ...others.filter(({ operation }) => operation !== 'shutdown'),
+    ...users.map(({ vmid, name, node }) => ({
+      operation: 'shutdown' as const,
+      vmid,
+      name,
+      ...(node !== null && { node }),
+    })),
+    ...others.filter(({ operation }) => operation === 'shutdown'),
+  ];
+  return ordered.map((step, position) => {
+    const own =
+      step.operation === 'shutdown' ? steps.find(({ vmid }) => vmid === step.vmid)?.storage_users : [];
+    const indexes = (own ?? [])
+      .map((user) => ordered.findIndex(({ vmid }) => vmid === user.vmid))
+      .filter((index) => index < position);
+    return indexes.length === 0 ? step : { ...step, depends_on: indexes };
   });
 }
 

@@ -1,6 +1,6 @@
 import type { Finding } from '../../contract/finding.ts';
 import { explain, toGuestSubject } from '../../contract/findingCatalog.ts';
-import { endsGuestProcess } from '../../contract/operate/effects.ts';
+import type { Effect } from '../../contract/operate/effects.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import {
   maxCheckedSteps,
@@ -39,8 +39,15 @@ export function confirmsWithNotes(operation: string): boolean {
 export function mayHaveWarnings({ operation, options }: OperationStep): boolean {
   return (
     (isGuestOperation(operation) && declarationOf(operation).warnsWithNotes === true) ||
-    (isOperationName(operation) && endsGuestProcess(effectsOf(operation, options)))
+    (isOperationName(operation) && effectsOf(operation, options).some(isDowntime))
   );
+}
+
+/** A migration has a preview of its own. */
+function isDowntime(effect: Effect): boolean {
+  return effect.kind === 'interruptGuest'
+    ? effect.ifKind === undefined
+    : effect.kind === 'stopGuest' || effect.kind === 'restartGuest';
 }
 
 /** Returns whether checks describe their steps with findings, including what the steps are meant to do. */

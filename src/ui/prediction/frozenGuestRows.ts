@@ -11,11 +11,12 @@ export function withFrozenGuests(
   frozen: readonly FrozenGuest[],
 ): GuestOutcome[] {
   const byId = new Map(rows.map((row) => [row.id, row]));
-  for (const { sid, name, node, storage } of frozen) {
+  for (const { sid, name, node, storage, servedBy } of frozen) {
     const [label, explain] = byId.has(sid)
       ? [messages.guestMovesAndFreezes, messages.guestMovesAndFreezesExplanation]
       : [messages.guestFreezes, messages.guestFreezesExplanation];
-    const reason = explain({ storage: plainText(storage, 60) });
+    const params = { storage: plainText(storage, 60), server: plainText(servedBy ?? '', 100) };
+    const reason = (servedBy === undefined ? explain : messages.serverDownExplanation)(params);
     byId.set(sid, {
       id: sid,
       name: plainText(name ?? '', 60),

@@ -82,6 +82,8 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   guestFreezes: 'Freezes',
   guestFreezesExplanation:
     'The guest will stay up but hang because I/O on storage {storage} will be blocked.',
+  serverDownExplanation:
+    'The guest will hang because {server}, which serves storage {storage}, will be down.',
   guestMovesAndFreezes: 'Moves, then freezes',
   guestMovesAndFreezesExplanation:
     'The guest will hang on its new node because I/O on storage {storage} will be blocked.',

@@ -46,6 +46,7 @@ export class PreviewPage extends BasePage implements PageController {
   #generation = 0;
   #previewedProblems = '';
   #acceptsRisks = false;
+  #stopsUsers = false;
   #isStarting = false;
 
   /** @param onRun called to show a run: the one that this page started, or the one that is already active. */
@@ -129,6 +130,7 @@ export class PreviewPage extends BasePage implements PageController {
       if (!this.#excluded.delete(value)) this.#excluded.add(value);
     }
     if (name === 'risks') this.#acceptsRisks = !this.#acceptsRisks;
+    if (name === 'users') this.#stopsUsers = !this.#stopsUsers;
     await this.#load();
   }
 
@@ -174,7 +176,11 @@ export class PreviewPage extends BasePage implements PageController {
         }),
       );
     const risks = { ...pageButton('risks', messages.acceptRisks()), isChecked: this.#acceptsRisks };
-    return { label: messages.options(), groups: [nodes, [risks]] };
+    const users = { ...pageButton('users', messages.stopUsers()), isChecked: this.#stopsUsers };
+    // An older aggregator rejects the option, and reports no such guest.
+    const hasServer =
+      this.#stopsUsers || this.#preview?.nodes.some(({ storage_users: found }) => found !== undefined);
+    return { label: messages.options(), groups: [nodes, hasServer ? [risks, users] : [risks]] };
   }
 
   #resultBlocks(): PageBlock[] {
@@ -231,6 +237,7 @@ export class PreviewPage extends BasePage implements PageController {
         ...rollingChoices[this.#choice].request,
         ...(nodes === null ? {} : { nodes }),
         ...(this.#acceptsRisks ? { accept_risks: true } : {}),
+        ...(this.#stopsUsers ? { stop_users: true } : {}),
       })
       .then(
         (preview) => ({

@@ -20,6 +20,7 @@ export const rollingPageMessages = defineMessages('rollingPage', {
   modeRebootDetail: 'Reboots one node at a time without installing updates.',
   options: 'Options',
   includeNode: 'Include {node}',
+  stopUsers: 'Shut Down the Users of a Storage Before Its Server',
   acceptRisks: 'Allow Risky Migrations to Avoid Shutdowns',
   excludedNodes: 'These nodes are not included: {nodes}.',
   rebootIfNeeded: 'Nodes that do not need a reboot will not be rebooted.',

@@ -3,6 +3,7 @@ import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import type { Quorum } from '../../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { ClusterReplication } from '../../../contract/model/storage/replicationJob.ts';
+import type { ServedStorage } from '../../../contract/model/storage/storageNeeds.ts';
 import type { GuestConditions } from '../../../domain/states/guestConditions.ts';
 import type { ActiveMigration } from '../../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveEndpoint, PveParams } from '../../../pve/pveClient.ts';
@@ -87,6 +88,10 @@ export interface ClusterApi {
   readBackedUpVmids?(locations: BackupLocations): Promise<ReadonlyMap<number, string>>;
   /** Returns the storage problems that alarms report, and that Proxmox's storage status does not show. */
   readStorageConditions?(): Promise<GuestConditions>;
+  /** Returns the storages that guests serve, as far as that is known within a few seconds. */
+  readServedStorages?(): Promise<readonly ServedStorage[]>;
+  /** Like `readServedStorages`, without any request. */
+  knownServedStorages?(): readonly ServedStorage[];
   /** Returns the last known VMIDs of the other clusters that are unreachable. Their guests may be restored here. */
   readLostVmids?(): Promise<readonly number[]>;
   /** Returns the replication as last polled, with the failovers that Proxmox does not record. */

@@ -158,7 +158,10 @@ export class LocalResourceTracker implements Subject {
     const withoutStorage = new Set(
       storages.flatMap(({ node, unresponsiveNodes }) => (node === null ? [] : unresponsiveNodes)),
     );
-    const tracked = guests.filter((guest) => isTracked(guest, atRisk, withoutStorage));
+    const servers = new Set(
+      clusters[0]?.checks?.servedStorages?.flatMap(({ vmid, users }) => (users.length > 0 ? vmid : [])),
+    );
+    const tracked = guests.filter((guest) => isTracked(guest, atRisk, withoutStorage, servers));
     this.#haGuests = tracked.filter(({ haManaged }) => haManaged === 'managed');
     this.#restore();
     this.#configs.setGuests(tracked, { onlineNodes, isReadable }, this.#unloadedHaGuests());
@@ -265,11 +268,14 @@ function isTracked(
   guest: Guest,
   atRisk: ReadonlySet<string>,
   withoutStorage: ReadonlySet<string>,
+  servers: ReadonlySet<number>,
 ): guest is Guest & GuestLocation {
   if (guest.kind === 'unknown' || guest.node === null) return false;
   return (
     guest.haManaged === 'managed' ||
     guest.status === 'io-error' ||
+    // Whether it can leave its node decides whether other guests keep their storage.
+    servers.has(guest.vmid) ||
     // Stopped guests also decide whether an unavailable storage is in use.
     (atRisk.has(guest.node) && (guest.status === 'running' || withoutStorage.has(guest.node)))
   );

@@ -14,9 +14,11 @@ import { dataStatus } from '../../../domain/queries/fleetQueries.ts';
 import { knownNodeNames, queryGuests } from '../../../domain/queries/guestQueries.ts';
 import { reportedStopWarnings } from '../../../ha/localResources/stopWarning.ts';
 import { checkOutage } from '../../../ha/prediction/checkOutage.ts';
+import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import { nodeStopWarnings } from '../../changes/checks/feasibility/stopWarnings.ts';
+import { nodeUserWarnings } from '../../changes/checks/feasibility/storageUsers.ts';
 import { guardDepartures, guardReturns } from '../../changes/checks/guards/replicas/haMoves.ts';
 import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
 import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
@@ -106,15 +108,35 @@ export function registerNodeMaintenanceRoutes(
     );
   };
 
+  /** Guests that freeze on other nodes are a reason not to stop. The node's own HA guests only get a warning. */
+  const readUserConcerns = async ({
+    cluster,
+    node,
+  }: Target): Promise<{ concerns: Concern[]; warnings: string[] }> => {
+    const api = options.clusters.find(({ key }) => key === cluster)?.api;
+    if (api === undefined) return { concerns: [], warnings: [] };
+    const probe = new ClusterProbe(api);
+    try {
+      const texts = explanationsOf(await nodeUserWarnings(probe, node, true));
+      return (await nodeUserWarnings(probe, node, false)).length > 0
+        ? { concerns: texts.map((text) => ({ certain: true, text })), warnings: [] }
+        : { concerns: [], warnings: texts };
+    } catch (error) {
+      if (!(error instanceof HttpFailure)) throw error;
+      return { concerns: [{ certain: false, text: error.message }], warnings: [] };
+    }
+  };
+
   registrar.route(queryRoutes.okToStop, async ({ params, query }, request) => {
     const entry = await loadCluster(params);
     const inputs = await options.readOutageInputs(params.cluster);
     if (inputs === null) throw unknownCluster();
     const { risks } = checkOutage(inputs, params.node);
     // The guests are read afterward, so that a migration is seen either in progress or by its result.
-    const [guests, stopWarnings] = await Promise.all([
+    const [guests, stopWarnings, users] = await Promise.all([
       query.ignoreGuests === 'true' ? [] : readGuestConcerns(params, request),
       readStopWarnings(params, entry),
+      readUserConcerns(params),
     ]);
     const losses = stopWarnings.flatMap(({ explanation: text, rank }) =>
       rank === 'loses_data' ? { certain: true, text } : [],
@@ -122,7 +144,11 @@ export function registerNodeMaintenanceRoutes(
     const warnings = stopWarnings.flatMap(({ explanation, rank }) =>
       rank === 'loses_data' ? [] : explanation,
     );
-    return { ...judgeNodeStop([...losses, ...risks, ...guests]), ...(warnings.length > 0 && { warnings }) };
+    warnings.push(...users.warnings);
+    return {
+      ...judgeNodeStop([...losses, ...risks, ...users.concerns, ...guests]),
+      ...(warnings.length > 0 && { warnings }),
+    };
   });
 
   const polledGuests = (entry: ClusterEntry): PolledGuests | null => {
@@ -156,6 +182,7 @@ export function registerNodeMaintenanceRoutes(
     const { cluster, node } = params;
     const entry = await loadCluster(params);
     const runs = await readRecentRuns(intent.store, cluster);
-    return { steps: returnSteps(runs, cluster, node, polledGuests(entry)).map(toWireStep) };
+    const served = entry.record.checks?.servedStorages;
+    return { steps: returnSteps(runs, cluster, node, polledGuests(entry), served).map(toWireStep) };
   });
 }

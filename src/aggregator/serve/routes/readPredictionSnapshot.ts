@@ -14,6 +14,8 @@ export interface SnapshotSource {
   readonly maxAgeMs: number;
   /** How long to wait for newer records. */
   readonly waitMs: number;
+  /** Updates which guests serve storages in the cluster's record. */
+  readonly readServedStorages?: (key: string) => Promise<unknown> | undefined;
 }
 
 /**
@@ -23,12 +25,13 @@ export interface SnapshotSource {
  * @param isAffected selects the guests whose configurations are needed. Default: those on `lostNodes`.
  */
 export async function readPredictionSnapshot(
-  { collector, maxAgeMs, waitMs }: SnapshotSource,
+  { collector, maxAgeMs, waitMs, readServedStorages }: SnapshotSource,
   key: string,
   offlineNodes: readonly string[],
   isAffected: (guest: Guest) => boolean = ({ node }) => offlineNodes.includes(node ?? ''),
 ): Promise<ClusterSnapshot | null> {
   await collector.ensureFresh(maxAgeMs, waitMs, key);
+  if (offlineNodes.length > 0) await readServedStorages?.(key);
   const vmids =
     collector
       .records(key)

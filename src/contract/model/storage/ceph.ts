@@ -239,5 +239,10 @@ export const frozenGuestSchema = lazyObject(() => ({
   name: lenientText,
   node: lenientText,
   storage: z.string().describe('The storage that blocks.'),
+  servedBy: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe('The guest that serves it, such as `VM 100 (nas)`. Absent for Ceph.'),
 }));
 export type FrozenGuest = z.infer<typeof frozenGuestSchema>;

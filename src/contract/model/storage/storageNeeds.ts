@@ -56,17 +56,16 @@ export function serversOfUser(served: readonly ServedStorage[], vmid: number): n
 }
 
 /** Sorts guests so that each comes after those that serve its storages. Otherwise, they keep their order. */
-export function serversFirst<Item extends { readonly vmid?: number | undefined }>(
-  served: readonly ServedStorage[],
+export function serversFirst<Item extends { readonly vmid: number }>(
   items: readonly Item[],
+  serversOf: (item: Item) => readonly number[],
 ): Item[] {
   const sorted: Item[] = [];
   const visited = new Set<Item>();
   const visit = (item: Item): void => {
     if (visited.has(item)) return;
     visited.add(item);
-    for (const server of item.vmid === undefined ? [] : serversOfUser(served, item.vmid))
-      items.filter(({ vmid }) => vmid === server).forEach(visit);
+    for (const server of serversOf(item)) items.filter(({ vmid }) => vmid === server).forEach(visit);
     sorted.push(item);
   };
   items.forEach(visit);

@@ -39,7 +39,10 @@ export const backup = declareGuestOperation({
   },
   supportsTemplates: true,
   successMessage: ({ storage }) => guestOperationMessages.backedUp({ storage }),
-  effects: ({ mode }) => (mode === 'stop' ? [{ kind: 'restartGuest' }] : []),
+  effects: ({ mode }) => {
+    if (mode === 'stop') return [{ kind: 'restartGuest' }];
+    return mode === 'suspend' ? [{ kind: 'interruptGuest' }] : [];
+  },
   warnsWithNotes: true,
   call: {
     path: '{node}/vzdump',

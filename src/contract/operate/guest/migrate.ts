@@ -42,7 +42,10 @@ export const migrate = declareGuestOperation({
   successMessage: ({ target }) => guestOperationMessages.migrated({ target }),
   noOpMessage: ({ target }) => guestOperationMessages.alreadyOnNode({ target }),
   // Proxmox runs even a disabled replication job first. An enabled one would run anyway.
-  effects: ({ target }) => [{ kind: 'overwriteReplica', target: String(target), isMigration: true }],
+  effects: ({ target }) => [
+    { kind: 'overwriteReplica', target: String(target), isMigration: true },
+    { kind: 'interruptGuest', ifKind: 'lxc' },
+  ],
   call: {
     path: '{guest}/migrate',
     parameters: [

@@ -1,4 +1,3 @@
-import { noEffects } from '../effects.ts';
 import { declareGuestOperation } from './guestOperationDeclaration.ts';
 import { guestOperationMessages } from './guestOperationMessages.ts';
 
@@ -80,7 +79,7 @@ export const reboot = declareGuestOperation({
   warning: guestOperationMessages.rebootWarning(),
   warnsWithNotes: true,
   successMessage: () => guestOperationMessages.rebooted(),
-  effects: noEffects,
+  effects: () => [{ kind: 'interruptGuest' }],
   call: { path: '{guest}/status/reboot', taskTypes: ['qmreboot', 'vzreboot'] },
 });
 
@@ -143,6 +142,6 @@ export const reset = declareGuestOperation({
   needsQuorum: 'never',
   warning: guestOperationMessages.resetWarning(),
   successMessage: () => guestOperationMessages.reset(),
-  effects: noEffects,
+  effects: () => [{ kind: 'interruptGuest' }],
   call: { path: '{guest}/status/reset', taskTypes: ['qmreset'] },
 });

@@ -2,6 +2,7 @@ import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { plainText } from '../../../base/text.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { serversOfUser } from '../../../contract/model/storage/storageNeeds.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -98,7 +99,15 @@ export async function runGuestOperation(
   };
   await Promise.all(
     [...byCluster].map(([clusterId, guests]) =>
-      runOnCluster(context, operation, clusterId, sortForRun(operation, guests), batch),
+      runOnCluster(
+        context,
+        operation,
+        clusterId,
+        sortForRun(operation, guests, ({ vmid }) =>
+          serversOfUser(context.model.cluster(clusterId)?.checks?.servedStorages ?? [], vmid),
+        ),
+        batch,
+      ),
     ),
   );
 }

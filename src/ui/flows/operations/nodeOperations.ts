@@ -1,6 +1,8 @@
+import { formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import { guestTitle } from '../../../contract/guestName.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
 import { nameText } from '../../../domain/text/labels.ts';
@@ -8,10 +10,12 @@ import { withPreview } from '../../changes/applyConfirmation.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import {
+  cutOffUsers,
   drainLines,
   drainPreview,
   drainSteps,
   drainSummary,
+  isShutDown,
   maxConcurrentMigrations,
   remainingGuestLines,
   undecidedSteps,
@@ -211,7 +215,9 @@ async function confirmAndDrain(
     operationCommandMessages.selectGuestsToShutDown(),
   );
   if (vmidsToShutDown === undefined) return;
-  const steps = drainSteps(plan, vmidsToShutDown, vmidsToMigrate);
+  const stopsUsers = await askToStopUsers(context, plan, drainSteps(plan, vmidsToShutDown, vmidsToMigrate));
+  if (stopsUsers === undefined) return;
+  const steps = drainSteps(plan, vmidsToShutDown, vmidsToMigrate, stopsUsers);
   if (steps.length === 0) return;
   const confirmation = nodeConfirmation(operationCommandMessages.drainTitle({ node }), node);
   if (!(await context.host.confirm(confirmation))) return;
@@ -232,6 +238,26 @@ async function confirmAndDrain(
       return true;
     },
   });
+}
+
+/** Asks whether to shut down the guests that would otherwise freeze. Returns `undefined` on cancel. */
+async function askToStopUsers(
+  { host }: FlowContext,
+  plan: DrainPlan,
+  chosen: readonly OperationStep[],
+): Promise<boolean | undefined> {
+  const users = cutOffUsers(plan.steps, chosen).filter(({ vmid }) => !isShutDown(chosen, vmid));
+  if (users.length === 0) return false;
+  const count = users.length;
+  const choice = await host.ask(
+    operationCommandMessages.stopUsersQuestion({ count }),
+    operationCommandMessages.stopUsersDetail({ guests: formatNameList(users.map(guestTitle), 20) }),
+    {
+      stop: operationCommandMessages.stopUsers(),
+      freeze: operationCommandMessages.letUsersFreeze({ count }),
+    },
+  );
+  return choice && choice === 'stop';
 }
 
 /** Shows the preview of a drain in a dialog, and its details on request. */

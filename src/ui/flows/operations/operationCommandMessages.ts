@@ -29,6 +29,10 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   clusterNameMismatch: 'The cluster name does not match.',
   powerOffUnsafe: 'It is not safe to take {node} offline now.',
   acceptRisks: 'Accept {count:Risk|Risks} and {action}',
+  stopUsersQuestion: 'Also shut down {count} {count:guest|guests} whose storage will be unavailable?',
+  stopUsersDetail: '{guests} will freeze when the guest that serves the storage shuts down.',
+  stopUsers: 'Shut Down First',
+  letUsersFreeze: 'Let {count:It|Them} Freeze',
   createProtectedBackup: 'Create Protected Backup',
   oneNodeAtATime:
     '{operation} can be run on only one node at a time. Check the cluster before you continue with the next node.',

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { toGuestProfile } from '../../../../src/aggregator/collect/backups/guestProfiles.ts';
 import { guestSetupSchema } from '../../../../src/contract/model/guests/guestProfile.ts';
 import { healthChecksSchema } from '../../../../src/contract/model/healthChecks.ts';
-import { serversFirst } from '../../../../src/contract/model/storage/storageNeeds.ts';
+import { serversFirst, serversOfUser } from '../../../../src/contract/model/storage/storageNeeds.ts';
 import { findServedStorages } from '../../../../src/domain/hardware/servedStorages.ts';
 import { Dependencies } from '../../../../src/domain/model/dependencies.ts';
 import { buildCoverage, buildStorageMap, type SiteOptions } from '../../../support/backupFixtures.ts';
@@ -107,8 +107,11 @@ describe('the dependencies in a cluster', () => {
 
   it('order servers before their users, even with a cycle', () => {
     const guests = [103, 104, 101, 102, 100].map((vmid) => ({ vmid }));
-    assert.deepEqual(vmidsOf(serversFirst(servedStorages, guests)), [100, 102, 103, 104, 101]);
+    assert.deepEqual(
+      vmidsOf(serversFirst(guests, ({ vmid }) => serversOfUser(servedStorages, vmid))),
+      [100, 102, 103, 104, 101],
+    );
     const cycle = [...servedStorages, { storage: 'loop', vmid: 103, users: [100] }];
-    assert.equal(serversFirst(cycle, guests).length, guests.length);
+    assert.equal(serversFirst(guests, ({ vmid }) => serversOfUser(cycle, vmid)).length, guests.length);
   });
 });

@@ -3,6 +3,7 @@ import type { Effect } from '../../../../contract/operate/effects.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { effectStopWarnings } from '../feasibility/stopWarnings.ts';
+import { effectUserWarnings } from '../feasibility/storageUsers.ts';
 import { advice, blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
@@ -39,17 +40,24 @@ export async function guardEffects(
   return null;
 }
 
-/** Like {@link guardEffects}, for a plan. Returns the blocker, or else the warning about a stop and the rules that could not check. */
+/**
+ * Like {@link guardEffects}, for a plan. Returns the blocker, or else the warnings about a stop and the rules that could not check.
+ *
+ * @param stoppedVmids the guests that the plan stops first.
+ */
 export async function effectFindings(
   effects: readonly Effect[],
   subject: EffectSubject,
   probe: ClusterProbe,
+  stoppedVmids?: ReadonlySet<number>,
 ): Promise<CheckResult[]> {
   const unchecked: ExplainedFinding[] = [];
   const refusal = await guardEffects(effects, subject, probe.collecting(unchecked));
   if (refusal !== null) return [blocked(refusal.code, refusal.message)];
   const stops = (await orNull(effectStopWarnings(probe, effects, subject))) ?? [];
+  const users = (await orNull(effectUserWarnings(probe, effects, subject, stoppedVmids))) ?? [];
   return [
+    ...users.map((finding) => advice('serves_storage', finding)),
     ...stops.map((stop) => warning(stop.rank === 'loses_data' ? 'disk_missing' : 'cannot_start', stop)),
     ...distinct(unchecked).map((finding) => advice('not_checked', finding)),
   ];
@@ -86,6 +94,8 @@ async function guardEffect(
       );
       return loss === undefined ? null : { code: 'disk_missing', message: loss.explanation };
     }
+    case 'interruptGuest':
+      return null;
     case 'removeSnapshot':
       return firstRefusal(snapshotWorkRules, { ...effect, request: await api.findOpenRequest?.(vmid) });
     case 'removeDisk':

@@ -4,6 +4,7 @@ import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import type { StartObstacle } from '../../../../contract/model/guests/startObstacle.ts';
 import type { NodeCpu } from '../../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../../contract/model/storage/replication.ts';
+import type { ServedStorage } from '../../../../contract/model/storage/storageNeeds.ts';
 import { zfsPoolCondition } from '../../../../contract/model/storage/zfsPoolCondition.ts';
 import { type GuestConditions, normalConditions } from '../../../../domain/states/guestConditions.ts';
 import type { CephOutage, PendingOutage } from '../../../../ha/localResources/placementQuery.ts';
@@ -431,6 +432,11 @@ export class ClusterProbe {
   /** Returns the obstacles that the alarms report. */
   async reportedObstacles(): Promise<readonly StartObstacle[]> {
     return (await this.#storageConditions()).startObstacles;
+  }
+
+  /** Returns the storages that guests of the cluster serve. */
+  servedStorages(): Promise<readonly ServedStorage[]> {
+    return this.#memoize('served', async () => this.api.readServedStorages?.() ?? []);
   }
 
   #storageConditions(): Promise<GuestConditions> {

@@ -1,9 +1,12 @@
 import { type Finding, worstFirst } from '../../../../contract/finding.ts';
 import { about, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import type { LatestBackup, SideEffect } from '../../../../contract/intent/approvalRequest.ts';
+import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterEffect, Previewer } from '../../checks/consequences/proposal.ts';
+import { effectUserWarnings, removalWarnings } from '../../checks/feasibility/storageUsers.ts';
 import { type CheckResult, toReleased } from '../../checks/findings/checkResult.ts';
 import { lastBackupFindings } from '../../checks/findings/lossFindings.ts';
+import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { type ActionEffect, toEffect, toStateEffect } from './actions/guardedAction.ts';
@@ -22,7 +25,18 @@ export async function readSideEffects(
   if (predicted === null) return null;
   const { consequences } = await preview(cluster, predicted.proposal);
   if (predicted.effects.length === 0 && consequences.some(({ topic }) => topic === 'unknown')) return null;
-  return [...predicted.effects, ...consequences.map(toSideEffect)];
+  const probe = new ClusterProbe(cluster.api);
+  const users = await orNull(
+    action.name === 'destroy'
+      ? removalWarnings(probe, subject.vmid)
+      : effectUserWarnings(probe, [{ kind: 'stopGuest' }], { ...subject, node: live.node }),
+  );
+  if (users === null) return null;
+  return [
+    ...users.map((finding) => toEffect('state', null, finding)),
+    ...predicted.effects,
+    ...consequences.map(toSideEffect),
+  ];
 }
 
 function toSideEffect(result: ClusterEffect): ActionEffect {

@@ -29,6 +29,7 @@ import type { ClusterApi } from '../../facts/clusterAccess.ts';
 import type { PlanContext } from '../guestPlans/makePlan.ts';
 import { accessFindings } from '../operations/accessFindings.ts';
 import { haStepMessages } from '../operations/haStepMessages.ts';
+import { stoppedVmidsOf } from '../operations/storageOrder.ts';
 import { addedMembershipFindings } from './addedMembership.ts';
 import { completeMembership } from './completeMembership.ts';
 import { documentMessages } from './documentMessages.ts';
@@ -130,7 +131,7 @@ export async function addOperations(
     const findings = [
       ...parts.flatMap((part) => part.findings),
       ...(context.isReadOnly ? [] : await accessFindings(entrySteps, probe, { ...context, creationPool })),
-      ...(context.isReadOnly || scope === null ? [] : await guardFindings(entrySteps, scope)),
+      ...(context.isReadOnly || scope === null ? [] : await guardFindings(entrySteps, scope, steps)),
     ];
     const base = own ?? sectionVerdict(diff, index, entrySteps);
     if (own === undefined && verdicts.some(({ name }) => name === base.name))
@@ -170,12 +171,14 @@ export async function addOperations(
 async function guardFindings(
   steps: readonly OperationStep[],
   { facts, probe }: OperationScope,
+  earlierSteps: readonly OperationStep[],
 ): Promise<CheckResult[]> {
   const guest = facts.guests.get(steps[0]?.vmid ?? 0);
   if (guest?.node == null) return [];
   const effects = steps.flatMap(({ operation, options }) => effectsOf(operation, options));
+  const hasStop = effects.some(({ kind }) => kind === 'stopGuest');
   try {
-    return await effectFindings(effects, guest, probe);
+    return await effectFindings(effects, guest, probe, hasStop ? stoppedVmidsOf(earlierSteps) : undefined);
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
     return [blocked('not_readable', planFindingMessages.dependencyUnreadable({ error: error.message }))];

@@ -9,7 +9,8 @@ import { findGuest } from '../../checks/documentEntries/prepareUpdate.ts';
 import { removalFindings } from '../../checks/feasibility/diskAccessFindings.ts';
 import { haConsequencesOfDeletion } from '../../checks/feasibility/haConsequences.ts';
 import { missingPrivilegeFindings } from '../../checks/feasibility/privilegeFindings.ts';
-import { blocked, warning } from '../../checks/findings/checkResult.ts';
+import { removalWarnings } from '../../checks/feasibility/storageUsers.ts';
+import { advice, blocked, warning } from '../../checks/findings/checkResult.ts';
 import { deletionLoss } from '../../checks/findings/lossFindings.ts';
 import {
   describeFailedSearch,
@@ -116,6 +117,7 @@ export async function prepareDelete(
     )),
   );
   findings.push(...(await removalFindings(probe, address, config.values)));
+  findings.push(...(await removalWarnings(probe, vmid)).map((finding) => advice('serves_storage', finding)));
   if (current.status !== 'stopped')
     findings.push(
       warning(

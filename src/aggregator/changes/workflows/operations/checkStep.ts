@@ -20,6 +20,7 @@ import { orNull } from '../../../../http/orNull.ts';
 import { readObject } from '../../../../pve/values.ts';
 import type { Previewer } from '../../checks/consequences/proposal.ts';
 import { effectStopWarnings } from '../../checks/feasibility/stopWarnings.ts';
+import { effectUserWarnings } from '../../checks/feasibility/storageUsers.ts';
 import { toRiskFinding } from '../../checks/findings/outageRiskFindings.ts';
 import { guardEffects } from '../../checks/guards/guardEffects.ts';
 import { decideOutage, describeRisks, outageOf } from '../../checks/guards/nodes/outageGuard.ts';
@@ -42,6 +43,7 @@ import { noOpResult } from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { hasRootCommand } from './rootCommand/pveshLine.ts';
 import { rootCommandMessages } from './rootCommand/rootCommandMessages.ts';
+import { stoppedVmidsOf } from './storageOrder.ts';
 import type { Subject, SubjectRef } from './subject.ts';
 
 /** Checks the preconditions of operations against the live cluster. */
@@ -211,17 +213,23 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
   const results: StepCheck[] = [];
   const probe = new ClusterProbe(options.cluster.api);
   await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
-    results[index] = await toStepCheck(step, await checkStep(step, options), options, probe);
+    const stopped = stoppedVmidsOf(steps.slice(0, index).map(toRequestStep));
+    results[index] = await toStepCheck(step, await checkStep(step, options), options, probe, stopped);
   });
   return results;
 }
 
-/** Returns the result of a check. If the preconditions hold, it has the step's risks and side effects. */
+/**
+ * Returns the result of a check. If the preconditions hold, it has the step's risks and side effects.
+ *
+ * @param stoppedVmids the guests that earlier steps stop.
+ */
 export async function toStepCheck(
   { name, operation, options }: ParsedStep,
   checked: CheckedStep | StepRejection,
   checkOptions: CheckOptions,
   probe: ClusterProbe,
+  stoppedVmids?: ReadonlySet<number>,
 ): Promise<StepCheck> {
   if (!('subject' in checked))
     return {
@@ -232,23 +240,25 @@ export async function toStepCheck(
     };
   const { subject, unchecked } = checked;
   const effects = effectsOf(name, options);
-  const [stops, own, main] = await Promise.all([
+  const [stops, users, own, main] = await Promise.all([
     orNull(effectStopWarnings(probe, effects, subject)),
+    orNull(effectUserWarnings(probe, effects, subject, stoppedVmids)),
     operation.findings && orNull(operation.findings(subject, probe.api, options, probe)),
     orNull(readMainEffects(name, subject, options, probe)),
   ]);
-  const unread = [stops, own, main].includes(null) ? [rootCommandMessages.notesUnread.finding()] : [];
+  const unread = [stops, users, own, main].includes(null) ? [rootCommandMessages.notesUnread.finding()] : [];
   if (stops === null || own === null) probe.api.forRoot?.unchecked.push(...unread);
-  const found = distinct([...(stops ?? []), ...(own ?? []), ...unchecked]);
+  const outages = [...(stops ?? []), ...(users ?? [])];
+  const found = distinct([...outages, ...(own ?? []), ...unchecked]);
   const notes = explanationsOf(found);
   // A guest that stays down, or a risk for the cluster, is worse than the outage that the user has asked for.
   const rank = (risks: readonly Finding[]): Finding[] =>
     worstFirst(
       about(subjectOf(name, subject, options), [
         ...risks,
-        ...(stops ?? []),
+        ...outages,
         ...(main ?? []),
-        ...found.slice(stops?.length),
+        ...found.slice(outages.length),
         ...unread,
       ]),
     );
@@ -257,6 +267,7 @@ export async function toStepCheck(
     reason: null,
     message: null,
     ...((notes.length > 0 || (own != null && subject.vmid === null)) && { notes }),
+    ...(users?.[0] && { stop_risk: 'freezes_users' }),
     ...(stops?.[0] && { stop_risk: stops[0].rank === 'loses_data' ? 'loses_data' : 'stays_down' }),
     ranked_findings: rank([]),
   };

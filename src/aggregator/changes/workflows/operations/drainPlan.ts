@@ -25,6 +25,7 @@ import { LiveHaRules } from '../../facts/cluster/liveHaRules.ts';
 import type { ClusterApi } from '../../facts/clusterAccess.ts';
 import { DrainAssignment } from './drainAssignment.ts';
 import { drainFindings } from './drainFindings.ts';
+import { withStorageUsers } from './drainStorageUsers.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import {
   assessMigration,
@@ -169,12 +170,14 @@ export async function assessDrain(
       };
   }
   const refills = willRefill ? [migrationCheckMessages.haRebalances.finding({ node })] : [];
+  steps.sort((a, b) => stepOrder.indexOf(a.action) - stepOrder.indexOf(b.action));
+  const served = await withStorageUsers(probe, steps);
   const plan = {
     node,
-    steps: steps.sort((a, b) => stepOrder.indexOf(a.action) - stepOrder.indexOf(b.action)),
+    steps: served.steps,
     stopped: guestsOnNode.length - running.length,
-    warnings: explanationsOf(refills),
-    ranked_findings: [...drainFindings(steps), ...refills],
+    warnings: explanationsOf([...served.findings, ...refills]),
+    ranked_findings: [...served.findings, ...drainFindings(served.steps), ...refills],
   };
   // Like a lock, the state of a replica is temporary.
   const isHeldByReplica = (vmid: number, { targets }: MigrationAssessment): boolean =>

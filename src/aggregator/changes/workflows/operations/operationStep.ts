@@ -37,6 +37,7 @@ import { operationByName } from './operationRegistry.ts';
 import { notSentResult, rejectedResult } from './operationResults.ts';
 import { formatProxmoxError } from './proxmoxErrorText.ts';
 import { type OperationCall, sendOperationCall } from './sendOperationCall.ts';
+import { hasEffect, waitForServedStorages } from './storageOrder.ts';
 import type { Subject } from './subject.ts';
 import type { VmidAllocator } from './vmidAllocator.ts';
 
@@ -81,6 +82,13 @@ export async function executeOperationStep(
 ): Promise<RunItemRecord> {
   const { clock } = options;
   const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
+  if (step.subject.vmid !== null && hasEffect(step.name, step.options, 'runGuest'))
+    await waitForServedStorages(
+      step.subject.vmid,
+      options.cluster.api,
+      clock,
+      async () => options.isStopped() || options.isCancelled(),
+    );
   const checkResult = await checkStep(step, options);
   if (!('subject' in checkResult)) {
     const { rejectedSubject: subject, status, reason, message } = checkResult;

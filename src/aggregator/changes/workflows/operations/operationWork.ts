@@ -127,7 +127,10 @@ function skipIfAlreadyMigrated(
         'cluster_unreachable',
         `${changeServiceMessages.clusterUnreadable({ cluster: cluster.key, error: guest.message })} ${changeServiceMessages.stepChangedNothing()}`,
       );
-    if (guest === null || guest.node === null || guest.node === node) return executeStep(item, control);
+    // The user of a storage can be on another node, which its step then names.
+    const expectedNode = (item.op === 'shutdown' ? item.node : null) ?? node;
+    if (guest === null || guest.node === null || guest.node === node || guest.node === expectedNode)
+      return executeStep(item, control);
     const movedItem = { ...item, kind: guest.type, node: guest.node, started_at_ms: clock.now() };
     return finishItem(
       movedItem,

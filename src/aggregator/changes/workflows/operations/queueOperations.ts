@@ -13,6 +13,7 @@ import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { ClusterApi } from '../../facts/clusterAccess.ts';
 import { operationByName } from './operationRegistry.ts';
 import { guestSourceOf } from './stepReferences.ts';
+import { readStorageOrder } from './storageOrder.ts';
 
 /** Turns operations into the items of a run. */
 
@@ -43,16 +44,17 @@ export function queuedOperation(runUuid: string, index: number, step: OperationS
 }
 
 /** Returns the items for the steps of a request, with their dependencies. Rejects with `HttpFailure`. */
-export function queueOperations(
+export async function queueOperations(
   runUuid: string,
   steps: readonly OrderedStep[],
   api: ClusterApi,
 ): Promise<RunItemRecord[]> {
+  const order = await readStorageOrder(steps, api);
   const items = steps.map((step, index) =>
     withDependencies(queuedOperation(runUuid, index, withNewGuest(step, steps)), {
       steps: step.depends_on ?? [],
       guestFrom: step.guest_from,
-      after: step.after,
+      after: order[index]?.length ? [...(step.after ?? []), ...order[index]] : step.after,
     }),
   );
   return withClonedVmids(items, new ClusterProbe(api));

@@ -1,5 +1,10 @@
 import type { IntentRun, RunItem } from '../../../../contract/intent/run.ts';
 import type { Guest } from '../../../../contract/model/guests/guest.ts';
+import {
+  type ServedStorage,
+  serversFirst,
+  serversOfUser,
+} from '../../../../contract/model/storage/storageNeeds.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import type { Store } from '../../../store/store.ts';
 import { toWireRun } from '../../execution/runs/runView.ts';
@@ -37,31 +42,35 @@ interface GuestDeparture {
  *
  * @param runs newest first
  * @param guests used to leave out guests that have returned or were deleted outside of any run
+ * @param served used to start a guest before the users of its storages
  */
 export function returnSteps(
   runs: readonly IntentRun[],
   cluster: string,
   node: string,
   guests: PolledGuests | null = null,
+  served: readonly ServedStorage[] = [],
 ): OperationStep[] {
   const isStillOnOtherNode = ({ vmid, item }: GuestDeparture): boolean => {
     if (guests === null || (item.ended_at ?? 0) > guests.asOfSeconds) return true;
     const guest = guests.find(vmid);
     if (guest === undefined) return false;
-    return item.op === 'migrate' ? guest.node !== node : guest.node === node && guest.status !== 'running';
+    return item.op === 'migrate'
+      ? guest.node !== node
+      : guest.node === (item.node ?? node) && guest.status !== 'running';
   };
   const unreturned = findUnreturnedGuests(runs.filter((run) => run.cluster === cluster)).filter(
     (item) => item.node === node && isStillOnOtherNode(item),
   );
   const firstDrain = unreturned.findIndex(({ isSingle }) => !isSingle);
   // The step keeps the recorded name, so that the server rejects a new guest with a reused VMID.
-  return unreturned
-    .slice(Math.max(0, firstDrain))
-    .map(({ vmid, item: { op, name } }) =>
-      op === 'migrate'
-        ? { operation: 'migrate', vmid, name, options: { target: node } }
-        : { operation: 'start', vmid, name },
-    );
+  return serversFirst(unreturned.slice(Math.max(0, firstDrain)), ({ vmid }) =>
+    serversOfUser(served, vmid),
+  ).map(({ vmid, item: { op, name } }) =>
+    op === 'migrate'
+      ? { operation: 'migrate', vmid, name, options: { target: node } }
+      : { operation: 'start', vmid, name },
+  );
 }
 
 /** Replays the runs and returns the departures that no later step has undone, oldest first. */
@@ -81,7 +90,11 @@ function findUnreturnedGuests(runs: readonly IntentRun[]): GuestDeparture[] {
       const node = run.drain_node ?? item.node;
       if (vmid === null || node === null || !mayHaveTakenEffect(run, item)) continue;
       // The guest was on this node when the step started, so it had already returned from any earlier departure.
-      const departures = (byGuest.get(vmid) ?? []).filter((item) => item.node !== node);
+      const departures = (byGuest.get(vmid) ?? []).filter(
+        (departure) =>
+          departure.node !== node &&
+          !(op === 'start' && departure.item.op === 'shutdown' && departure.item.node === node),
+      );
       const returnIndex =
         op === 'migrate' && item.status === 'succeeded'
           ? departures.findIndex((departure) => departure.node === item.target_node)

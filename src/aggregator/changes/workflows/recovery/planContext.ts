@@ -135,6 +135,8 @@ export interface GuestDraft {
   hasForeignBackups: boolean;
   needsConfirmation: boolean;
   start: boolean;
+  /** Replaces its start order, if it serves the storage of a guest that would start no later. */
+  startOrder?: number;
   /** Whether its original is on a lost node, and may have Start at boot. */
   mayStartWithNode?: boolean;
   backup?: InspectedBackup;
@@ -184,10 +186,10 @@ export function totalBytes(disks: readonly SavedDisk[]): number {
 }
 
 /** Returns a guest's place in the start order, and how long the next group waits after its start. */
-export function startupOf({ guest, backup }: GuestDraft): { order: number; delayMs: number } {
+export function startupOf({ guest, backup, startOrder }: GuestDraft): { order: number; delayMs: number } {
   const { head, pairs } = parsePropertyString(guest.profile?.startup ?? backup?.config.values.startup ?? '');
   return {
-    order: readNumber(pairs.get('order') ?? head) ?? Number.MAX_SAFE_INTEGER,
+    order: startOrder ?? readNumber(pairs.get('order') ?? head) ?? Number.MAX_SAFE_INTEGER,
     delayMs: (readNumber(pairs.get('up')) ?? 0) * 1000,
   };
 }

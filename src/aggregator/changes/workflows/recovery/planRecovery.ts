@@ -35,6 +35,7 @@ import {
 import { planSettings } from './planSettings.ts';
 import { isFinished } from './runSteps.ts';
 import { selectLostGuests } from './selectGuests.ts';
+import { startServersFirst } from './startServersFirst.ts';
 import { markSuperseded } from './supersededGuests.ts';
 import type { TargetListing } from './targetBackups.ts';
 import { TargetBackups } from './targetBackups.ts';
@@ -209,6 +210,8 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       await checkBackupSurvival(context, draft);
     },
   );
+  // The copies of a drill have no network, and so serve nothing.
+  if (!context.isDrill) startServersFirst(drafts, context.saved.map);
   // Within a group, small guests come first, so that they do not wait for a long restore.
   const diskBytes = ({ backup }: GuestDraft): number => (backup ? sizeOf(backup).diskBytes : 0);
   return drafts.sort(

@@ -83,7 +83,7 @@ export async function settleOperation(
   if (reboot != null) reboot.status = 'notSent';
   state.retries += 1;
   if (temporaryReasons.has(item.reason) && state.retries <= maxRetries) return null;
-  const guest = node?.guests.find(({ vmid }) => vmid === operation.vmid);
+  const guest = [...(node?.guests ?? []), ...(node?.users ?? [])].find(({ vmid }) => vmid === operation.vmid);
   const subject = guest === undefined ? operation.node : guestParams(guest).guest;
   return rollingMessages.operationFailed.message({ subject, error: item.message ?? '' });
 }

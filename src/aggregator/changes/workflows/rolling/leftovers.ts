@@ -52,6 +52,7 @@ export async function findLeftovers(
       leftovers.push(
         ...(await nodeLeftovers(node, cluster, live)),
         ...(await guestLeftovers(node, cluster, live)),
+        ...userLeftovers(node, live),
       );
   if (state.result === null) return leftovers;
   if (cluster === null || live === null)
@@ -118,6 +119,17 @@ async function nodeLeftovers(
     });
   }
   return leftovers;
+}
+
+function userLeftovers({ users = [] }: NodeState, live: LiveState | null): Leftover[] {
+  return users.flatMap((user): Leftover | [] => {
+    const found = live?.facts.guests.get(user.vmid);
+    if (!user.isStopped || (live !== null && found?.status !== 'stopped')) return [];
+    const node = found?.node ?? null;
+    const format = node === null ? messages.userMayBeStopped : messages.guestStopped;
+    const message = format.message({ ...guestParams(user), node: node ?? '' });
+    return { kind: 'guest_stopped', node, vmid: user.vmid, message, command: null };
+  });
 }
 
 async function guestLeftovers(

@@ -20,6 +20,7 @@ import { riskMessage } from './gates.ts';
 import type { LiveState, RollingCluster } from './liveState.ts';
 import { guestsToStopFirst, type MaintenanceReason, maintenanceReason } from './maintenanceMode.ts';
 import { bootKey, planGuests, restartKey } from './planGuests.ts';
+import { planUsers } from './planUsers.ts';
 import { previewMessages as messages } from './rollingMessages.ts';
 import {
   type GuestState,
@@ -39,7 +40,7 @@ export interface PlanInputs {
   readonly haOptions: HaOptions | null;
   readonly outageInputs: OutageInputs;
   readonly outdatedDaemons: readonly OutdatedCephDaemon[] | null;
-  readonly settings: Pick<RollingPlan, 'mode' | 'acceptsRisks' | 'usesCeph'>;
+  readonly settings: Pick<RollingPlan, 'mode' | 'acceptsRisks' | 'stopsUsers' | 'usesCeph'>;
 }
 
 export interface NodePlan {
@@ -71,6 +72,8 @@ export async function planNode(
   const bootGuests = updates === null ? [] : await readBootGuests(liveState.probe, node);
   const maintenance = maintenanceReason({ name: node, guests }, mode, liveState.facts, inputs.haOptions);
   const state = planSteps(node, guests, maintenance !== null, inputs);
+  const served = await planUsers(liveState.probe, guests, settings.stopsUsers === true);
+  if (served.users.length > 0) state.users = served.users;
   const stoppedEarly =
     maintenance !== null && mode === 'update' ? guestsToStopFirst(state, liveState.facts) : [];
   const check = checkOutage(inputs.outageInputs, node);
@@ -96,6 +99,7 @@ export async function planNode(
       ...outageBlockers(check, inputs),
       ...unstartableMessages(true).map(toReleased),
       ...(await guestBlockers(liveState.probe, node, guests)),
+      ...served.blockers,
       ...(fullDisk === null ? [] : [fullDisk]),
       ...undetermined.map((guest) =>
         messages.guestTargetUnknown.message({ ...guestParams(guest), node, reason: guest.reason ?? '' }),
@@ -103,6 +107,7 @@ export async function planNode(
     ],
     warnings: [
       ...unstartableMessages(false),
+      ...served.warnings,
       ...(updates === null ? [] : updateWarnings(updates, inputs)),
       ...bootWarnings(bootGuests, node),
       ...(stoppedEarly.length === 0
@@ -118,6 +123,7 @@ export async function planNode(
     preview: {
       node,
       guests: guests.map(({ state: _state, operation_run_uuid: _run, ...guest }) => guest),
+      ...(served.vmids.length > 0 && { storage_users: served.vmids }),
       stopped_guests: stoppedCount,
       quorum: { remains_quorate: remainsQuorate, votes_after: votesAfter, needed_votes: neededVotes },
       ceph: settings.usesCeph ? cephVerdict(check) : 'not_used',

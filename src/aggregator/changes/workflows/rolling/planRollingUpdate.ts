@@ -62,7 +62,14 @@ export async function planRollingUpdate(
   const status = await readCephStatus(cluster, liveState.facts);
   const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'unsupported');
   const alwaysReboot = mode === 'reboot' || request.always_reboot === true;
-  const settings = { mode, alwaysReboot, acceptsRisks, usesCeph, offNodes };
+  const settings = {
+    mode,
+    alwaysReboot,
+    acceptsRisks,
+    usesCeph,
+    offNodes,
+    ...(request.stop_users === true && { stopsUsers: true }),
+  };
   if (liveState.facts.nodes.length < 2) {
     const plan = { ...settings, accepted: [], nodes: [] };
     const blockers = [messages.singleNode.message({ cluster: cluster.key })];
@@ -151,7 +158,8 @@ export async function findStartBlockers(
   const required = [
     // A guest that the token cannot see would go down with its node.
     { path: '/vms', privileges: 'VM.Audit' },
-    ...plan.nodes.flatMap(({ name, guests }) => [
+    ...plan.nodes.flatMap(({ name, guests, users = [] }) => [
+      ...users.map(({ vmid }) => ({ path: `/vms/${vmid}`, privileges: 'VM.PowerMgmt' })),
       { path: `/nodes/${name}`, privileges: 'Sys.PowerMgmt' },
       ...guests
         .filter(({ action }) => action !== 'ha')

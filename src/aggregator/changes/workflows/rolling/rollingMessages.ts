@@ -253,5 +253,6 @@ export const rollingMessages = defineMessages('rolling', {
   cephDaemonsOutdated:
     'Ceph {installed} is installed on {node}, but these daemons still run {running}: {daemons}. Restart them as the Ceph upgrade guide describes.',
   cephVersionsUnchecked: 'Cannot determine whether the Ceph daemons on {node} run the installed version.',
+  userMayBeStopped: '{guest} was shut down with the server of its storage, and may still be stopped.',
   guestMayBeStopped: '{guest} on {node} might not be running.',
 });

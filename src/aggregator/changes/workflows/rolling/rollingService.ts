@@ -300,9 +300,11 @@ function operationPrefixOf(uuid: string): string {
 }
 
 function shutdownVmids({ nodes }: RollingPlan): number[] {
-  return nodes.flatMap(({ guests }) =>
-    guests.flatMap(({ vmid, action }) => (action === 'shutdown' ? vmid : [])),
-  );
+  const vmids = nodes.flatMap(({ guests, users = [] }) => [
+    ...guests.flatMap(({ vmid, action }) => (action === 'shutdown' ? vmid : [])),
+    ...users.map(({ vmid }) => vmid),
+  ]);
+  return [...new Set(vmids)];
 }
 
 function auditFields({ actor, keyId }: IntentActor, action: string, cluster: string, uuid: string) {

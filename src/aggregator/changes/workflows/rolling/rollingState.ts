@@ -34,10 +34,19 @@ export interface GuestState extends PlannedGuest {
   operation_run_uuid: string | null;
 }
 
+/** A guest on any node that is shut down before a guest that serves its storage, and started after it. */
+export interface UserState extends Pick<GuestState, 'vmid' | 'kind' | 'name'> {
+  readonly server: number;
+  /** Whether the run has requested its shutdown, and has not seen it running again since its server returned. */
+  isStopped: boolean;
+}
+
 export interface NodeState {
   readonly name: string;
   steps: StepState[];
   guests: GuestState[];
+  /** In the order of their shutdowns. Only set with `stop_users`. */
+  users?: UserState[];
   /** Whether the user has been asked to enable maintenance mode, and has not disabled it since. */
   isMaintenanceRequested: boolean;
   /** The reboot request, which is stored before it is sent. */
@@ -60,6 +69,7 @@ export interface RollingPlan {
   readonly mode: RollingMode;
   readonly alwaysReboot: boolean;
   readonly acceptsRisks: boolean;
+  readonly stopsUsers?: boolean;
   readonly usesCeph: boolean;
   /** The nodes that are intentionally off. All others must be online. */
   readonly offNodes: readonly string[];

@@ -1,4 +1,5 @@
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import { serversFirst, serversOfUser } from '../../../../../contract/model/storage/storageNeeds.ts';
 import { summarize } from '../../../../../ha/localResources/checkPlacement.ts';
 import type { PlacementFinding } from '../../../../../ha/localResources/placementQuery.ts';
 import { readHaOptions } from '../../../facts/cluster/haOptions.ts';
@@ -14,6 +15,7 @@ import { type GuestState, guestParams, type NodeState, scheduleSteps } from '../
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
 import { explainFullDisk } from '../updateChecks.ts';
 import { pauseIfPersistent, type WaitReason, waitFor } from '../waitReason.ts';
+import { shutDownUser, startUser } from './userSteps.ts';
 
 /** The steps that move, stop and bring back the guests of a node. They use each guest's current location. */
 
@@ -88,6 +90,8 @@ export async function shutDownNext(
   if (guest === undefined) return null;
   const waitReason = (await busyNodeWaitReason(cluster, node.name)) ?? (await outageWaitReason(input));
   if (waitReason !== null) return waitReason;
+  const userShutdown = await shutDownUser(context, input.liveState, guest);
+  if (userShutdown !== null) return userShutdown;
   const message = messages.shuttingDown.message(guestParams(guest));
   return startOperation(
     context,
@@ -97,7 +101,7 @@ export async function shutDownNext(
   );
 }
 
-/** Starts the guests that were shut down, then migrates the others back. HA brings its own guests back. */
+/** Starts the guests that were shut down and the users of their storages, then migrates the others back. HA brings its own guests back. */
 export const returnGuests: Step = async (context) => {
   const { cluster, node } = context;
   const input = await readGateInput(context);
@@ -111,7 +115,15 @@ export const returnGuests: Step = async (context) => {
   for (const guest of node.guests.filter(isAwaitingReturn))
     guest.state = resolveReturnState(guest, active.has(guest.vmid), locationOf(guest), node.name);
   const rank = ({ action }: GuestState): number => ['shutdown', 'migrate', 'ha'].indexOf(action);
-  const [guest] = node.guests.filter(isAwaitingReturn).sort((a, b) => rank(a) - rank(b));
+  const served = await input.liveState.probe.servedStorages();
+  const awaited = node.guests.filter(isAwaitingReturn).sort((a, b) => rank(a) - rank(b));
+  const [guest] = serversFirst(awaited, ({ vmid, action }) =>
+    action === 'shutdown' ? serversOfUser(served, vmid) : [],
+  );
+  const userStart = awaited.some(({ action }) => action === 'shutdown')
+    ? null
+    : await startUser(context, input.liveState);
+  if (userStart !== null) return userStart;
   if (guest === undefined) return { kind: 'done' };
   const params = { ...guestParams(guest), node: node.name };
   const location = locationOf(guest) ?? node.name;

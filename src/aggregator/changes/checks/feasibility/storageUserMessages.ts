@@ -1,0 +1,27 @@
+import { defineFindings, outage } from '../../../../contract/findingCatalog.ts';
+
+/** Texts about the guests that use a storage that another guest serves. */
+export const storageUserMessages = defineFindings('storageUsers', {
+  freeze: outage(
+    'Storage',
+    '{names} will freeze without {storages}',
+    '{guest} serves storage {storages}. While it is down, {users} will freeze, and could not start again.',
+  ),
+  freezeBriefly: outage(
+    'Storage',
+    '{names} will freeze until {storages} is back',
+    '{guest} serves storage {storages}. {users} will freeze until that is available again.',
+  ),
+  loseStorage: outage(
+    'Storage',
+    '{names} cannot run without {storages}',
+    '{guest} serves storage {storages}. Without it, {users} cannot run.',
+  ),
+  stopWithServer: outage(
+    'Downtime',
+    'Will be shut down with the server of its storage',
+    '{user} will be shut down before {guest}, which serves its storage, and started after it.',
+  ),
+  servesStorage: 'It serves the storage of {count} running {count:guest|guests}.',
+  stopUsersFirst: 'If you shut down {guest}, shut {count:that guest|those guests} down first (--stop-users).',
+});
