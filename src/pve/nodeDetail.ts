@@ -47,6 +47,8 @@ export const pveNodeRrdPoint = z.object({
   memtotal: pveNumber,
   netin: pveNumber,
   netout: pveNumber,
+  roottotal: pveNumber.optional(),
+  rootused: pveNumber.optional(),
 });
 export type PveNodeRrdPoint = z.infer<typeof pveNodeRrdPoint>;
 

@@ -19,6 +19,7 @@ import { isLimitedByPool } from './rules/fullPools.ts';
 import { guestAlarms } from './rules/guestAlarms.ts';
 import { haStackAlarms, unhealthyNodeAlarms } from './rules/haStackAlarms.ts';
 import { lostGuestAlarms } from './rules/lostGuestAlarms.ts';
+import { lostMountAlarms } from './rules/lostMountAlarms.ts';
 import { missingDataAlarms } from './rules/missingDataAlarms.ts';
 import { flappingAlarms, nodeAlarms } from './rules/nodeAlarms.ts';
 import { plannedOutageAlarms } from './rules/plannedOutageAlarms.ts';
@@ -46,6 +47,7 @@ const currentDataRules = [
   guestAlarms,
   storageAlarms,
   disabledStorageAlarms,
+  lostMountAlarms,
   startObstacleAlarms,
   cephAlarms,
   loadAlarms,

@@ -49,7 +49,14 @@ export const storageRoutes: readonly Route[] = [
     const timeframe = enumParameter(context.query, 'timeframe', timeframes) ?? 'hour';
     // Guest disks on Ceph grow quickly, so that the demo has a forecast to show.
     const dailyGrowthRatio = storageFromPath(context).type === 'rbd' ? 0.014 : 0.001;
-    return reply(storageSeries(used, total, dailyGrowthRatio, timeframe, context.view));
+    const { formerMount: former } = storageFromPath(context);
+    const wasMounted = (time = 0): boolean =>
+      former?.node === nodeFromPath(context).name && time * 1000 < former.untilMs;
+    return reply(
+      storageSeries(used, total, dailyGrowthRatio, timeframe, context.view).map((point) =>
+        former && wasMounted(point.time) ? { ...point, total: former.total, used: former.used } : point,
+      ),
+    );
   }),
   get('/nodes/{node}/storage/{storage}/content', null, (context) => {
     const storage = storageFromPath(context);

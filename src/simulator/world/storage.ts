@@ -11,6 +11,13 @@ export interface SimStorage {
   totalBytesByNode?: Map<string, number>;
   /** Unused space that the file system does not report as available. */
   reservedBytes?: number;
+  /** The file system that a directory was on until `untilMs`, as its history on that node shows it. */
+  formerMount?: {
+    readonly node: string;
+    readonly untilMs: number;
+    readonly total: number;
+    readonly used: number;
+  };
   /** Whether no node can reach it, so that the resource list has no status for it. */
   isUnreachable?: boolean;
   /** Whether its user on a backup server lacks Datastore.Prune. */

@@ -102,8 +102,8 @@ export interface ClusterApi {
   startMonitor?(): StartMonitor | undefined;
   /** Returns whether the backup server behind a storage has a prune job for it; `null` if that is unknown. */
   isPrunedByServer?(storage: string): Promise<boolean | null>;
-  /** Returns the nodes and storages as last polled. */
-  knownHardware?(): Pick<FleetRecords, 'nodes' | 'storages'> | null;
+  /** Returns the cluster, its nodes and its storages as last polled. */
+  knownHardware?(): Pick<FleetRecords, 'clusters' | 'nodes' | 'storages'> | null;
   /** Reads the MAC addresses of the guests of all clusters, or else uses their last known ones. */
   readFleetMacs?(): Promise<FleetMacs>;
   /** Returns the MAC addresses that the unfinished restores of all clusters keep. Rejects if the store fails. */

@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { flaggedDiskSchema } from '../../../contract/model/storage/diskHealth.ts';
+import { lostMountSchema } from '../../../contract/model/storage/storageNeeds.ts';
 import type { BackgroundCheck } from '../checks/check.ts';
 import { nodeThresholds } from '../fleetThresholds.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
@@ -9,6 +10,7 @@ import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
 import { DisabledStorageCheck } from './disabledStorageCheck.ts';
 import { diskGaps } from './diskGaps.ts';
 import { DiskHealthTracker } from './diskHealthTracker.ts';
+import { LostMountCheck } from './lostMountCheck.ts';
 import { inactiveStorageSchema, StorageStatusCheck } from './storageStatusCheck.ts';
 import { savedPoolsSchema } from './zfsPoolReader.ts';
 
@@ -16,6 +18,7 @@ export const savedStorageSchema = z.object({
   flaggedDisks: z.record(z.string(), z.array(flaggedDiskSchema)).catch({}),
   zfsPools: savedPoolsSchema.catch({}),
   inactiveStorages: z.array(inactiveStorageSchema).catch([]),
+  lostMounts: z.array(lostMountSchema).optional().catch(undefined),
 });
 type SavedStorage = z.infer<typeof savedStorageSchema>;
 
@@ -25,6 +28,7 @@ export class StorageSubject implements Subject<SavedStorage> {
   readonly disks: DiskHealthTracker;
   readonly #disabled: DisabledStorageCheck;
   readonly #statuses: StorageStatusCheck;
+  readonly #mounts: LostMountCheck;
 
   constructor(context: SubjectContext) {
     this.disks = new DiskHealthTracker({
@@ -33,9 +37,10 @@ export class StorageSubject implements Subject<SavedStorage> {
     });
     this.#disabled = new DisabledStorageCheck(context);
     this.#statuses = new StorageStatusCheck(context);
+    this.#mounts = new LostMountCheck(context);
     this.checks = context.reader.onlyMyGuests
       ? []
-      : [{ gaps: ({ records }) => diskGaps(records) }, this.#disabled, this.#statuses];
+      : [{ gaps: ({ records }) => diskGaps(records) }, this.#disabled, this.#statuses, this.#mounts];
   }
 
   readInBackground(records: FleetRecords): void {
@@ -47,7 +52,9 @@ export class StorageSubject implements Subject<SavedStorage> {
   }
 
   applyToLists(lists: ClusterParts): ClusterParts {
-    return this.#statuses.apply(lists);
+    const corrected = this.#statuses.apply(lists);
+    this.#mounts.rows = corrected.storages ?? this.#mounts.rows;
+    return corrected;
   }
 
   inputs(): SubjectInputs {
@@ -55,7 +62,7 @@ export class StorageSubject implements Subject<SavedStorage> {
   }
 
   evaluate(): Partial<HealthChecks> {
-    return { disabledStorages: this.#disabled.disabled };
+    return { disabledStorages: this.#disabled.disabled, ...this.#lostMounts };
   }
 
   save(): SavedStorage {
@@ -63,12 +70,19 @@ export class StorageSubject implements Subject<SavedStorage> {
       flaggedDisks: Object.fromEntries(this.disks.flaggedDisks),
       zfsPools: this.disks.pools.saved,
       inactiveStorages: this.#statuses.inactive,
+      ...this.#lostMounts,
     };
   }
 
-  restore({ flaggedDisks, zfsPools, inactiveStorages }: SavedStorage): void {
+  restore({ flaggedDisks, zfsPools, inactiveStorages, lostMounts = [] }: SavedStorage): void {
     this.disks.flaggedDisks = new Map(Object.entries(flaggedDisks));
     this.disks.pools.saved = { ...zfsPools };
     this.#statuses.inactive = inactiveStorages;
+    this.#mounts.lost = lostMounts;
+  }
+
+  get #lostMounts(): Pick<SavedStorage, 'lostMounts'> {
+    const { lost } = this.#mounts;
+    return lost.length === 0 ? {} : { lostMounts: lost };
   }
 }

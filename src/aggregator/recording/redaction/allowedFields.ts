@@ -152,7 +152,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   nodeVersion: version,
   nodeConfig: { plain: 'wakeonlan' },
   nodeTime: { plain: 'time localtime', timeZone: 'timezone' },
-  nodeLoad: { plain: 'time cpu iowait swapused arcsize memused memtotal netin netout' },
+  nodeLoad: { plain: 'time cpu iowait swapused arcsize memused memtotal netin netout roottotal rootused' },
   certificates: { plain: 'filename fingerprint notbefore notafter' },
   network: {
     plain: `iface type active autostart method method# cidr cidr# gateway gateway# vlanaware bridge_ports slaves ovs_ports

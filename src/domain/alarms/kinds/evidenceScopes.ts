@@ -96,6 +96,7 @@ const scopes: Readonly<Record<Exclude<AlarmKind, AdvisoryKind>, EvidenceScope | 
   storageUnavailable: { subject: 'storage', period: 'onset', minutes: 6 },
   storageUnused: null,
   storageDisabled: null,
+  storageNotMounted: null,
   diskFailing: onNode(60, 'smartd'),
   diskWornOut: null,
   zfsErrors: zfsPool,

@@ -167,6 +167,18 @@ export const storageKinds = {
     isUrgentWarning: true,
     notification: { kind: 'capacity', settleMs: 15_000 },
   },
+  storageNotMounted: {
+    name: 'Storage not mounted',
+    description: 'A directory storage that was on another file system is now on the system disk.',
+    severities: ['warning'],
+    remedy: remedy.command('Mount the storage, and set `is_mountpoint`.'),
+    area: 'storage',
+    order: 233,
+    outageRole: 'independent',
+    inputs: { sections: ['status', 'resources'] },
+    isUrgentWarning: true,
+    notification: { kind: 'capacity', settleMs: 15_000 },
+  },
   diskFailing: {
     name: 'Disk failing',
     description:

@@ -2,7 +2,9 @@ import { formatNameList } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
 import type { BackupJob, BackupStatus, StalledBackup } from '../../../contract/model/storage/backupStatus.ts';
+import type { LostMount } from '../../../contract/model/storage/storageNeeds.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
+import { lostMountsOf } from '../../model/dependencies.ts';
 import { backupStateMessages } from '../../states/backupStateMessages.ts';
 import { hasUsableBackup } from '../../states/backupStates.ts';
 import { nameText } from '../../text/labels.ts';
@@ -15,6 +17,8 @@ import { guestsWithVmids } from '../guestNames.ts';
 import { backupAlarmMessages as messages } from './backupAlarmMessages.ts';
 import { backupJobButtons, isStorageUsable, withStorageAdvice } from './backupJobButtons.ts';
 import { dataProtectionAlarmMessages } from './dataProtectionAlarmMessages.ts';
+import { mountButtons } from './lostMountAlarms.ts';
+import { lostMountMessages } from './lostMountMessages.ts';
 
 /**
  * Returns alarms for backups that hang, miss their schedule, are missing or are too old, and lists the guests in no
@@ -103,6 +107,8 @@ function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }:
   const guests = guestsWithVmids(input, missingVmids);
   const count = guests.length;
   if (count === 0) return [];
+  const mount = findLostMount(input, guests, storage);
+  const params = { storage: nameText(storage ?? ''), count };
   return [
     clusterAlarm(input.entry, {
       kind: 'backupMissing',
@@ -112,10 +118,15 @@ function missingBackupAlarms(input: AlarmContext, { id, storage, missingVmids }:
       subject: messages.job({ job: nameText(id) }),
       condition: messages.missing,
       impact: alarmMessages.guestsAffected.message({ count }),
-      explanation: messages.missingExplanation({ storage: nameText(storage ?? ''), count }),
+      explanation: messages.missingExplanation(params),
       nextStep: messages.missingNextStep(),
       guests,
       actions: [retryButton(input, guests, storage)],
+      ...(mount && {
+        explanation: lostMountMessages.hiddenBackups(params),
+        nextStep: lostMountMessages.mountFirst(params),
+        actions: mountButtons(input, mount),
+      }),
     }),
   ];
 }
@@ -222,14 +233,27 @@ export function backupButton(
 
 /** Returns the button that repeats a job's backups. While the job's storage does not work, it asks for another. */
 export function retryButton(
-  { source, entry }: AlarmContext,
+  input: AlarmContext,
   guests: readonly AlarmGuest[],
   storage: string | null = null,
 ): ActionButton {
+  const { source, entry } = input;
+  if (findLostMount(input, guests, storage) !== undefined) return backupButton(guests);
   const node = source.guest(guests[0]?.id ?? '')?.node ?? null;
   return backupButton(
     guests,
     storage !== null && isStorageUsable(source, entry.id, storage, node) ? storage : null,
+  );
+}
+
+/** Returns the mount that a storage has lost on the node of one of these guests. */
+function findLostMount(
+  { source, entry }: AlarmContext,
+  guests: readonly AlarmGuest[],
+  storage: string | null,
+): LostMount | undefined {
+  return lostMountsOf(entry.record, storage, null).find(({ node }) =>
+    guests.some(({ id }) => source.guest(id)?.node === node),
   );
 }
 

@@ -2,6 +2,7 @@ import { joinSentences } from '../../../base/text.ts';
 import type { BackupJob } from '../../../contract/model/storage/backupStatus.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
+import { lostMountsOf } from '../../model/dependencies.ts';
 import type { RelatedRecordLookup } from '../../model/relatedRecordLookup.ts';
 import { operationButton, presetButton, rootButton } from '../../text/operationButtons.ts';
 import { alarmMessages } from '../alarmMessages.ts';
@@ -19,7 +20,8 @@ export function isStorageUsable(
   node: string | null,
 ): boolean {
   const storage = storageOn(records, clusterId, name, node);
-  return storage !== undefined && !storage.unresponsiveNodes.includes(node ?? '');
+  const isMounted = lostMountsOf(records.cluster(clusterId), name, node).length === 0;
+  return storage !== undefined && !storage.unresponsiveNodes.includes(node ?? '') && isMounted;
 }
 
 /** Returns whether a guest on this node can be added to a job. */

@@ -26,6 +26,34 @@ const setDisabled =
     site.storage(name).configuration.disable = Number(isDisabled);
   };
 
+/** Adds a directory storage to the second node, on a disk of its own or on the system disk. */
+const addDirectory =
+  (name: string, isOnSystemDisk: boolean): Step =>
+  (site) => {
+    const node = site.node(2);
+    const directory = {
+      storage: name,
+      type: 'dir',
+      content: 'backup',
+      shared: false,
+      nodes: [node.name],
+      totalBytes: isOnSystemDisk ? node.rootBytes : 2_000 * 1024 ** 3,
+      usedBytes: new Map([[node.name, node.usedRootBytes]]),
+      configuration: { path: `/mnt/${name}` },
+    };
+    site.actualState.storages.push(directory);
+    site.actualState.volumes.addStorage(directory);
+  };
+const setMounted =
+  (name: string, isMounted: boolean): Step =>
+  (site) => {
+    const { name: node, rootBytes, usedRootBytes: used } = site.node(2);
+    const storage = site.storage(name);
+    storage.totalBytesByNode = new Map(isMounted ? [] : [[node, rootBytes]]);
+    if (!isMounted)
+      storage.formerMount = { node, untilMs: site.clock.now(), total: storage.totalBytes, used };
+  };
+
 /** Gives VM 102 a detached disk that occupies half of a storage. */
 const detachLargeDisk =
   (name: string): Step =>
@@ -166,6 +194,16 @@ export const storageScenarios: ScenariosOf<typeof storageKinds> & { readonly sto
     worse: { 'a guest is halted': setGuest(101, { status: 'io-error' }), 'a node fails': powerOff(2) },
     recovery: setDisabled('nas', false),
     removal: deleteStorage('nas'),
+  },
+  storageNotMounted: {
+    prepare: addDirectory('vault', false),
+    harmless: addDirectory('dumps', true),
+    fault: setMounted('vault', false),
+    evidence: ['resources'],
+    move: reasons.storageName,
+    worse: { 'it goes offline': setReachable('vault', false), 'its node fails': powerOff(2) },
+    recovery: setMounted('vault', true),
+    removal: deleteStorage('vault'),
   },
   // The simulator's history of a Ceph storage grows by 1.4% of its usage each day.
   storageFilling: {

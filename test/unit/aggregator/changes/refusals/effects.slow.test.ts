@@ -120,7 +120,8 @@ const addJob =
 
 const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
 
-const table: Record<Effect['kind'], readonly Row[]> = {
+/** No rule refuses an interruption. */
+const table: Record<Exclude<Effect['kind'], 'interruptGuest'>, readonly Row[]> = {
   runGuest: [
     original(
       [],

@@ -1,7 +1,8 @@
-import { explain } from '../../../../../contract/findingCatalog.ts';
+import { type ExplainedFinding, explain } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import { backup as declaration } from '../../../../../contract/operate/guest/backup.ts';
 import { keepAll } from '../../../../../contract/operate/retention.ts';
+import { lostMountsOf } from '../../../../../domain/model/dependencies.ts';
 import { readLogLines } from '../../../../../pve/taskLog.ts';
 import { checkMessages } from '../../../checks/findings/findingMessages.ts';
 import { findSharedDirectory } from '../../../checks/guards/backups/findSharedDirectory.ts';
@@ -28,6 +29,16 @@ async function findPruningRisk(
     { ...guest, pool: null },
   ]);
   return refusal?.code === 'shared_retention' ? refusal.message : null;
+}
+
+function mountWarnings(
+  api: ClusterApi,
+  { node }: GuestSubject,
+  storage: string | undefined,
+): ExplainedFinding[] {
+  return lostMountsOf(api.knownHardware?.()?.clusters[0], storage, node).map((mount) =>
+    checkMessages.storageNotMounted.finding({ storage: mount.storage, node: mount.node }),
+  );
 }
 
 export const backup = guestOperation(declaration, {
@@ -61,7 +72,10 @@ export const backup = guestOperation(declaration, {
   async findings(guest, api, options) {
     const risk =
       options && options.protected !== true ? await findPruningRisk(api, guest, options.storage) : null;
-    return risk === null ? [] : [explain(checkMessages.prunedByOthers.finding(), risk)];
+    return [
+      ...mountWarnings(api, guest, options?.storage),
+      ...(risk === null ? [] : [explain(checkMessages.prunedByOthers.finding(), risk)]),
+    ];
   },
 
   async extraParams({ node }, { storage, at_limit: atLimit, job: id }, { api }) {
@@ -79,7 +93,9 @@ export const backup = guestOperation(declaration, {
       const risky = new Set<string>();
       const choices = await Promise.all(
         storages.choices.map(async (choice) => {
-          const risk = await findPruningRisk(api, guest, choice.value);
+          const risk =
+            mountWarnings(api, guest, choice.value)[0]?.explanation ??
+            (await findPruningRisk(api, guest, choice.value));
           if (risk !== null) risky.add(choice.value);
           const warning = risk ?? (await findBackupLimit(api, guest, choice.value))?.message;
           // The storage remains selectable for a protected backup.

@@ -84,10 +84,15 @@ export async function shutDownNext(
   active: ReadonlySet<number>,
 ): Promise<StepResult | null> {
   const { cluster, state, node } = context;
-  const guest = guests.find(
-    ({ vmid, action }) => action === 'shutdown' && active.has(vmid) && state.allowedShutdowns.includes(vmid),
-  );
-  if (guest === undefined) return null;
+  const isDue = ({ vmid, action }: GuestState): boolean =>
+    action === 'shutdown' && active.has(vmid) && state.allowedShutdowns.includes(vmid);
+  const next = guests.find(isDue);
+  if (next === undefined) return null;
+  const served = await input.liveState.probe.servedStorages();
+  // The users of its storages go first, even if their turn would come later.
+  const guest =
+    node.guests.find((other) => isDue(other) && serversOfUser(served, other.vmid).includes(next.vmid)) ??
+    next;
   const waitReason = (await busyNodeWaitReason(cluster, node.name)) ?? (await outageWaitReason(input));
   if (waitReason !== null) return waitReason;
   const userShutdown = await shutDownUser(context, input.liveState, guest);

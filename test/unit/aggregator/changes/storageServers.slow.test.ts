@@ -1,0 +1,224 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { storageUserMessages as messages } from '../../../../src/aggregator/changes/checks/feasibility/storageUserMessages.ts';
+import { intentRoutes } from '../../../../src/contract/intent/intentRoutes.ts';
+import type { IntentRun } from '../../../../src/contract/intent/run.ts';
+import type { GuestQueryResult } from '../../../../src/contract/model/fleetQueries.ts';
+import { drainPlanSchema } from '../../../../src/contract/operate/drain.ts';
+import {
+  operationRoutes,
+  type StepCheck,
+  toWireStep,
+} from '../../../../src/contract/operate/operationRoutes.ts';
+import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
+import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
+import type { RollingUpdate } from '../../../../src/contract/rolling/rollingUpdate.ts';
+import { routePath } from '../../../../src/contract/routeDefinition.ts';
+import { parseWire } from '../../../../src/contract/wireNames.ts';
+import { drainSteps } from '../../../../src/ui/operations/drainText.ts';
+import { sortForRun } from '../../../../src/ui/operations/runOrder.ts';
+import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/operate.ts';
+import type { Site } from '../../../support/alarmLifecycle/site.ts';
+import { nodeOf } from '../../../support/alarmLifecycle/steps.ts';
+import { withSite } from '../../../support/refusals/describeRefusals.ts';
+
+const cluster = 'sim';
+const node = 'sim-n03';
+/** It shares its node with the last user. */
+const server = 102;
+const users = [100, 101, 103, 104, 105];
+const allGuests = [...users, server].sort();
+
+/** Runs a test on three nodes whose guests keep their disks on a share of VM 102. */
+function withNas(test: (site: Site) => Promise<unknown>, { canMigrate = false } = {}): Promise<void> {
+  const prepare = (site: Site): void => {
+    const address = '192.0.2.50';
+    site.storage('nas').configuration.server = address;
+    site.guest(server).config.set('ipconfig0', `ip=${address}/24`);
+    if (!canMigrate) site.guest(server).config.set('hostpci0', '0000:01:00.0');
+  };
+  return withSite({ prepare }, test);
+}
+
+async function check(site: Site, ...steps: object[]): Promise<StepCheck[]> {
+  const { path } = operationRoutes.check;
+  return (await site.request<{ results: StepCheck[] }>('POST', path, { cluster, steps })).results;
+}
+
+/** Returns the findings about the users of a storage, anywhere in a reply. */
+const codesIn = (reply: unknown): string[] => [...new Set(JSON.stringify(reply).match(/storageUsers\.\w+/g))];
+const shutdownOf = (vmid: number) => ({ verb: 'shutdown', vmid });
+const nodePath = ({ path }: { readonly path: string }): string => routePath(path, { cluster, node });
+const planDrain = async (site: Site) =>
+  parseWire(drainPlanSchema, await site.request('GET', nodePath(operationRoutes.drainPlan))).data ??
+  assert.fail('no plan');
+const stoppedVmids = (site: Site): number[] =>
+  site.guests.flatMap(({ vmid, status }) => (status === 'stopped' ? vmid : []));
+
+/** Asserts that no user runs at any time while the server does not. The share is unavailable meanwhile. */
+async function watch(site: Site, isDone: () => Promise<boolean>): Promise<void> {
+  for (let round = 0; !(await isDone()); round += 1) {
+    assert.ok(round < 600, 'the run did not end');
+    const stopped = stoppedVmids(site);
+    site.storage('nas').isUnreachable = stopped.includes(server);
+    if (stopped.includes(server)) assert.deepEqual(stopped, allGuests);
+    await site.clock.advance(2_000);
+  }
+}
+
+describe('a guest that serves a storage', function () {
+  this.timeout(120_000);
+
+  it('has its users named before every kind of stop', () =>
+    withNas(async (site) => {
+      const { freeze, freezeBriefly, loseStorage } = messages;
+      for (const [step, format] of [
+        [shutdownOf(server), freeze],
+        [{ verb: 'stop', vmid: server }, freeze],
+        [{ verb: 'suspend', vmid: server }, freeze],
+        [{ verb: 'reboot', vmid: server }, freezeBriefly],
+        [{ verb: 'reset', vmid: server }, freezeBriefly],
+        [{ verb: 'backup', vmid: server, options: { storage: 'pbs', mode: 'stop' } }, freezeBriefly],
+        [{ verb: 'reboot_node', node }, freeze],
+        [{ verb: 'shut_down_node', node }, freeze],
+      ] as const) {
+        const [result] = await check(site, step);
+        const finding = result?.ranked_findings?.find(({ code }) => code === format.code);
+        assert.equal(finding?.rank, 'outage', JSON.stringify([step, result]));
+      }
+      const plan = (op: string, fields: object) =>
+        site.request('POST', '/intent/plan', {
+          cluster,
+          diffs: [{ op, kind: 'qemu', payload: { vmid: server, node, ...fields } }],
+        });
+      assert.deepEqual(codesIn(await plan('update', { ha: { state: 'stopped' } })), [freeze.code]);
+      assert.deepEqual(codesIn(await plan('delete', {})), [loseStorage.code]);
+      const request = { cluster, node, vmid: server, kind: 'qemu', action: 'destroy' };
+      assert.deepEqual(
+        codesIn(await site.request('POST', intentRoutes.previewApprovalRequest.path, request)),
+        [loseStorage.code],
+      );
+    }));
+
+  it('causes no warning for another guest, or about users that stop first', () =>
+    withNas(async (site) => {
+      assert.deepEqual(codesIn(await check(site, ...[...users, server].map(shutdownOf))), []);
+      assert.deepEqual(codesIn(await check(site, { verb: 'reboot_node', node: 'sim-n02' })), []);
+      assert.deepEqual(codesIn(await check(site, ...[server, ...users].map(shutdownOf))), [
+        messages.freeze.code,
+      ]);
+      await operate(site, users.map(shutdownOf));
+      await site.run(15_000);
+      assert.deepEqual(codesIn(await check(site, shutdownOf(server))), []);
+    }));
+
+  it('comes last in a bulk shutdown, and first in a bulk start', () =>
+    withNas(async (site) => {
+      await site.run(70_000);
+      const { guests } = await site.request<GuestQueryResult>('GET', queryRoutes.guestStates.path);
+      const orderOf = (operation: 'start' | 'shutdown') =>
+        sortForRun(operation, guests, ({ storageServers = [] }) => storageServers).map(({ vmid }) => vmid);
+      assert.deepEqual(orderOf('start'), [server, ...users]);
+      assert.deepEqual(orderOf('shutdown'), [...[...users].reverse(), server]);
+    }));
+
+  it('is migrated by a drain if it can be', () =>
+    withNas(
+      async (site) => {
+        const plan = await planDrain(site);
+        assert.deepEqual(
+          [plan.steps.map(({ action }) => action), codesIn(plan)],
+          [['migrate', 'migrate'], []],
+        );
+      },
+      { canMigrate: true },
+    ));
+
+  it('is otherwise left to the user by a drain', () =>
+    withNas(async (site) => {
+      const plan = await planDrain(site);
+      assert.deepEqual(codesIn(plan), [messages.freeze.code]);
+      assert.deepEqual(
+        drainSteps(plan).map(({ operation, vmid }) => [operation, vmid]),
+        [['migrate', 105]],
+      );
+    }));
+
+  it('stops after its users in a drain that includes them, and starts before them on return', () =>
+    withNas(async (site) => {
+      const run = async (steps: readonly object[], drainNode?: string): Promise<void> => {
+        const body = { run_uuid: randomUUID(), cluster, steps, at_once: 4, drain_node: drainNode };
+        await watch(
+          site,
+          async () => (await site.request<IntentRun>('POST', '/operate', body)).state === 'done',
+        );
+        await site.run(40_000);
+      };
+      const readReturn = async () =>
+        (await site.request<{ steps: { vmid: number }[] }>('GET', nodePath(operationRoutes.returnPlan)))
+          .steps;
+      await run(drainSteps(await planDrain(site), [server], [], true).map(toWireStep), node);
+      assert.deepEqual(stoppedVmids(site), allGuests);
+      const steps = await readReturn();
+      assert.equal(steps[0]?.vmid, server);
+      await run(steps);
+      assert.deepEqual(stoppedVmids(site), []);
+      await operate(site, [shutdownOf(101)]);
+      assert.deepEqual(await readReturn(), []);
+    }));
+
+  it('delays the start of a user until its storage is back', () =>
+    withNas(async (site) => {
+      await operate(site, [100, server].map(shutdownOf));
+      await operate(site, [{ verb: 'start', vmid: server }]);
+      site.storage('nas').isUnreachable = true;
+      const read = beginRun(site, [{ verb: 'start', vmid: 100 }]);
+      await read();
+      await site.run(60_000);
+      assert.notEqual((await read()).state, 'done');
+      site.storage('nas').isUnreachable = false;
+      assert.equal((await finishRun(site, read)).results[0]?.status, 'succeeded');
+    }));
+
+  const previewReboot = (site: Site, options = {}) =>
+    site.request<RollingPreview>('POST', '/rolling-updates/preview', {
+      cluster,
+      mode: 'reboot',
+      nodes: [node],
+      ...options,
+    });
+
+  it('has its users named, but not stopped, by a rolling update', () =>
+    withNas(async (site) => {
+      const preview = await previewReboot(site);
+      assert.deepEqual([codesIn(preview), preview.shutdown_vmids], [[messages.freeze.code], [server]]);
+    }));
+
+  it('is down only while its users are, if a rolling update may stop them', () =>
+    withNas(async (site) => {
+      const preview = await previewReboot(site, { stop_users: true });
+      const { preview_id, shutdown_vmids: allow_shutdown } = preview;
+      assert.deepEqual(
+        [codesIn(preview), [...allow_shutdown].sort()],
+        [[messages.stopWithServer.code], allGuests],
+      );
+      await site.request('POST', '/rolling-updates', {
+        cluster,
+        run_uuid: 'update',
+        preview_id,
+        allow_shutdown,
+      });
+      const read = () => site.request<RollingUpdate>('GET', '/rolling-updates/update');
+      let wasStopped = false;
+      await watch(site, async () => {
+        wasStopped ||= stoppedVmids(site).includes(server);
+        const run = await read();
+        assert.notEqual(run.state, 'paused', JSON.stringify(run));
+        return run.state === 'succeeded';
+      });
+      assert.deepEqual(
+        [wasStopped, stoppedVmids(site), nodeOf(site, 105), (await read()).leftovers],
+        [true, [], node, []],
+      );
+    }));
+});
