@@ -3,7 +3,7 @@ import { attentionSchema } from './attentionRoutes.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from './lenient.ts';
 import { evidenceField } from './model/alarms/alarmEvidence.ts';
 import { alarmSeverities } from './model/alarms/alarmSeverity.ts';
-import { fleetAlarmSchema } from './model/alarms/fleetAlarm.ts';
+import { explainedByField, fleetAlarmSchema } from './model/alarms/fleetAlarm.ts';
 import { noParams, route, segment } from './routeDefinition.ts';
 
 /** Route definitions for the current alarms and the alarm history. */
@@ -36,9 +36,9 @@ export const alarmRoutes = {
     params: noParams,
     query: z.strictObject(alarmFilters),
     reply: z.object({
-      alarms: lenientRows(fleetAlarmSchema.extend({ evidence: evidenceField() })).describe(
-        'The alarms, most severe first.',
-      ),
+      alarms: lenientRows(
+        fleetAlarmSchema.extend({ evidence: evidenceField(), explainedBy: explainedByField() }),
+      ).describe('The alarms, most severe first.'),
       notChecked: attentionSchema.shape.notChecked
         .optional()
         .describe('With `advisories`: what their checks could not read.'),

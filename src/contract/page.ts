@@ -27,7 +27,8 @@ export type Span =
   | { readonly muted: string }
   /** A de-emphasized explanation that is set apart from the text before it. */
   | { readonly aside: string }
-  | { readonly code: string; readonly isOwnLine?: boolean }
+  /** Monospaced text. A marked line is the one that matters most. */
+  | { readonly code: string; readonly isOwnLine?: boolean; readonly isMarked?: boolean }
   /** An icon, a label and a live elapsed time. */
   | { readonly state: StateView; readonly isOwnLine?: boolean }
   /** A badge in the color of its tone. */

@@ -1,5 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../guestName.ts';
+import type { Cluster } from '../model/cluster.ts';
+import type { Guest } from '../model/guests/guest.ts';
 import { type OperationName, operations } from './operations.ts';
 import { preconditionMessages } from './optionValidationMessages.ts';
 
@@ -20,6 +22,25 @@ export interface OperationConditions {
   /** Present while HA is disarming or disarmed. */
   readonly disarmed?: { readonly state: string; readonly mode: string | null } | null;
   readonly guest?: GuestConditions;
+}
+
+/** Returns the conditions of a guest according to the latest records. */
+export function toOperationConditions(
+  { quorum, fencing }: Pick<Cluster, 'quorum'> & Partial<Pick<Cluster, 'fencing'>>,
+  { node, lock, haManaged, haState }: Pick<Guest, 'node' | 'lock' | 'haManaged' | 'haState'>,
+  isNodeOffline: boolean,
+): OperationConditions {
+  const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
+  return {
+    isQuorate: quorum.state === 'notQuorate' ? false : null,
+    disarmed: isDisarmed ? { state: fencing.state, mode: fencing.resourceMode } : null,
+    guest: {
+      offlineNode: isNodeOffline ? (node ?? '') : null,
+      lock,
+      isHaManaged: haManaged === 'managed',
+      haState,
+    },
+  };
 }
 
 /** Why an operation cannot work now. The code is also the `reason` of a rejected step. */

@@ -107,6 +107,8 @@ export interface Alarm {
   readonly lastProblem?: Alarm;
   /** For an alarm about a backup server: the ids of the clusters' alarms that it causes. */
   readonly explains?: readonly string[];
+  /** The id of the alarm about something that all of its guests, or its storage, depend on. Only an aggregator sets it. */
+  readonly explainedBy?: string;
   /** Set for an advisory. */
   readonly advisory?: AdvisoryFields & Pick<Advisory, 'dismissed'>;
   /** Only an aggregator reads it, after it has raised the alarm. */

@@ -21,33 +21,70 @@ export function isOutage({ kind }: { readonly kind: string }): boolean {
   return outageRoleOf(kind) === 'clusterOutage' || outageRoleOf(kind) === 'nodeOutage';
 }
 
-/** Groups alarms that are sorted by urgency. No alarm is filed under a less severe one. */
+/**
+ * Groups alarms that are sorted by urgency, and orders the groups by their most urgent alarm. Only a known dependency
+ * files an alarm under a less severe one.
+ */
 export function groupByCause(alarms: readonly Alarm[]): AlarmGroup[] {
-  const all = alarms.map((alarm): AlarmGroup => ({ alarm, effects: [] }));
-  const causes = all.filter(({ alarm }) => alarm.explains !== undefined);
-  const groups: AlarmGroup[] = [];
-  for (const group of all) {
-    const cause = causes.find(({ alarm }) => isEffectOf(group.alarm, alarm));
-    if (cause !== undefined) {
-      cause.effects.push(group.alarm);
-      continue;
-    }
-    groups.push(group);
-    if (isOutage(group.alarm)) causes.push(group);
+  const byId = new Map(alarms.map((alarm) => [alarm.id, alarm]));
+  const roots = new Map(alarms.map((alarm) => [alarm, rootOf(alarm, byId)]));
+  const leads = new Map<Alarm, Alarm>();
+  const unexplained = alarms.filter((alarm) => roots.get(alarm) === alarm);
+  const causes = unexplained.filter(({ explains }) => explains !== undefined);
+  for (const alarm of unexplained) {
+    const cause = causes.find((candidate) => isEffectOf(alarm, candidate));
+    if (cause !== undefined) leads.set(alarm, cause);
+    else if (isOutage(alarm)) causes.push(alarm);
   }
-  return groups;
+  const groups = new Map<Alarm, AlarmGroup>();
+  for (const alarm of alarms) {
+    let lead = roots.get(alarm) ?? alarm;
+    for (let next = leads.get(lead); next !== undefined && !hides(next, alarm); next = leads.get(lead))
+      lead = next;
+    const group = groups.get(lead) ?? { alarm: lead, effects: [] };
+    groups.set(lead, group);
+    if (lead !== alarm) group.effects.push(alarm);
+  }
+  return [...groups.values()];
+}
+
+/** Returns the most severe alarm of a group. */
+export function worstOf({
+  alarm,
+  effects,
+}: {
+  readonly alarm: Alarm;
+  readonly effects: readonly Alarm[];
+}): Alarm {
+  return effects.reduce(
+    (worst, effect) => (isAtLeast(severityOf(worst), severityOf(effect)) ? worst : effect),
+    alarm,
+  );
+}
+
+/** Follows the known dependencies of an alarm. Alarms that explain each other stay apart. */
+function rootOf(alarm: Alarm, byId: ReadonlyMap<string, Alarm>): Alarm {
+  const chain = [alarm];
+  for (
+    let cause = byId.get(alarm.explainedBy ?? '');
+    cause !== undefined;
+    cause = byId.get(cause.explainedBy ?? '')
+  ) {
+    if (chain.includes(cause)) return alarm;
+    if (chain.some((effect) => cause !== undefined && hides(cause, effect))) break;
+    chain.push(cause);
+  }
+  return chain.at(-1) ?? alarm;
 }
 
 function isEffectOf(alarm: Alarm, cause: Alarm): boolean {
-  if (!isAtLeast(severityOf(cause), severityOf(alarm)) || isNewSinceAcknowledgment(alarm, cause))
-    return false;
+  if (!isAtLeast(severityOf(cause), severityOf(alarm)) || hides(cause, alarm)) return false;
   return cause.explains?.includes(alarm.id) ?? isEffectOfOutage(alarm, cause);
 }
 
-/** An acknowledged row looks handled, so it must not absorb a problem that the user has not seen. */
-function isNewSinceAcknowledgment(alarm: Alarm, { acknowledged }: Alarm): boolean {
-  if (acknowledged === null || alarm.acknowledged !== null) return false;
-  return (alarm.sinceMs ?? alarm.firstSeenMs ?? Number.POSITIVE_INFINITY) > acknowledged.atMs;
+/** A silenced row looks handled, so it must not absorb an alarm that is not silenced. */
+function hides(cause: Alarm, effect: Alarm): boolean {
+  return cause.acknowledged !== null && effect.acknowledged === null;
 }
 
 function isEffectOfOutage(alarm: Alarm, outage: Alarm): boolean {

@@ -1,5 +1,5 @@
 import { type Alarm, severityOf } from './alarm.ts';
-import { type AlarmGroup, groupByCause, isOutage } from './alarmCauses.ts';
+import { type AlarmGroup, groupByCause, isOutage, worstOf } from './alarmCauses.ts';
 import { alarmKind } from './alarmKinds.ts';
 import { needsAttention } from './alarmProminence.ts';
 import type { AlarmSource } from './alarmSource.ts';
@@ -35,7 +35,7 @@ export function withoutSuperseded(source: AlarmSource, alarms: readonly Alarm[])
 /** Groups sorted alarms by their cause. Silenced advisories come last. */
 export function listProblems(source: AlarmSource, alarms: readonly Alarm[]): AlarmGroup[] {
   const groups = groupByCause(alarms.filter((alarm) => alarm.advisory === undefined));
-  const byAlarm = new Map(groups.map((group) => [group.alarm, group]));
+  const byAlarm = new Map(groups.map((group) => [worstOf(group), group]));
   const causes = groups.filter(({ alarm }) => needsAttention(alarm));
   for (const alarm of alarms) {
     if (alarm.advisory === undefined) continue;

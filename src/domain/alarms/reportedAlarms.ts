@@ -112,6 +112,7 @@ function toAlarm(
       return local === null ? [] : [{ label, action: local, ...(isPremature && { isPremature }) }];
     }),
     ...(alarm.evidence && { evidence: alarm.evidence }),
+    ...(alarm.explainedBy !== undefined && { explainedBy: toLocalId(alarm.explainedBy) }),
     ...(alarm.explains && { explains: alarm.explains.map(toLocalId) }),
     ...(display.advisory && { advisory: { ...display.advisory, subjects: alarm.advisory?.subjects ?? [] } }),
     isRecoveryFinished: display.isRecoveryFinished,

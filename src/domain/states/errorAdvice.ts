@@ -109,8 +109,34 @@ const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
   [/startup for container '\d{1,9}' failed/, 'containerStart'],
 ];
 
+/** The errors that recur until a setting or a file is changed, unlike a timeout or a lost connection. */
+const lastingErrors: ReadonlySet<keyof typeof messages> = new Set([
+  'backupLimit',
+  'backupTempDir',
+  'fingerprint',
+  'backupOwner',
+  'backupLogin',
+  'backupPermission',
+  'backupKey',
+  'contentType',
+  'volumeMissing',
+  'noSnapshots',
+  'commandMissing',
+  'hookFile',
+]);
+
+function classify(error: string | null | undefined): keyof typeof messages | undefined {
+  return error ? knownErrors.find(([pattern]) => pattern.test(error))?.[1] : undefined;
+}
+
 /** Returns advice for a common error of Proxmox whose text does not say what to do, or else `null`. */
 export function adviceForError(error: string | null | undefined): string | null {
-  const known = error ? knownErrors.find(([pattern]) => pattern.test(error)) : undefined;
-  return known === undefined ? null : messages[known[1]]();
+  const known = classify(error);
+  return known === undefined ? null : messages[known]();
+}
+
+/** Returns whether repeating a task is known to cause this error again. */
+export function isLastingError(error: string | null | undefined): boolean {
+  const known = classify(error);
+  return known !== undefined && lastingErrors.has(known);
 }

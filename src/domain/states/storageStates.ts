@@ -143,7 +143,8 @@ function unavailableState(
   );
 }
 
-function activationAdvice({ type }: ClusterStorage): string {
+/** Returns what to check if a node cannot activate a storage. */
+export function activationAdvice({ type }: ClusterStorage): string {
   if (type === 'dir' || type === 'btrfs') return messages.mountAdvice();
   if (type === 'lvm' || type === 'lvmthin') return messages.lvmAdvice();
   if (type === 'nfs' || type === 'cifs') return messages.shareAdvice();

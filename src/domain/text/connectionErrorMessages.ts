@@ -64,7 +64,7 @@ export const connectionErrorMessages = defineMessages('connectionError', {
   keyRejectedNextStep: 'Enter a valid key.',
   tokenForbidden: 'The API token is not allowed to read this data.',
   missingPrivilege: 'A required privilege is missing.',
-  tokenForbiddenNextStep: 'Grant the token the PVEAuditor role on /.',
+  tokenForbiddenNextStep: 'Grant the PVEAuditor role on / to the token and to its user.',
   keyForbidden: 'The key does not have read access.',
   keyForbiddenNextStep: "Use a key with read access, or change this key's permissions on the server.",
   rateLimited: "This IP address has exceeded the server's per-minute request limit.",

@@ -50,7 +50,8 @@ export const bannerMessages = defineMessages('banner', {
   grantOnObject: 'Grant the token {privileges}. Roles assigned on a specific path override inherited roles.',
   restoreOwnGuests:
     "Ask an administrator to check the members of your pool, and the token's role on the pool or guests.",
-  grantAuditor: 'Grant the token {privileges}. The PVEAuditor role on / includes all required privileges.',
+  grantAuditor:
+    'Grant {privileges} to the token and to its user. The PVEAuditor role on / includes all required privileges.',
 
   duplicateCluster: '{cluster} appears to be the same cluster as {other}.',
   duplicateExplanation:

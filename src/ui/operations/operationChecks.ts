@@ -7,7 +7,11 @@ import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { declarationOf, type GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import { actsOn, type OperationName, type OperationOn } from '../../contract/operate/operations.ts';
-import { type OperationBlocker, operationBlocker } from '../../contract/operate/preconditions.ts';
+import {
+  type OperationBlocker,
+  operationBlocker,
+  toOperationConditions,
+} from '../../contract/operate/preconditions.ts';
 import { findMissingPrivileges, type TokenPrivileges } from '../../contract/operate/privileges.ts';
 import type { WritePermissions } from '../../domain/model/writePermissions.ts';
 import { readOnlyMessages } from '../changes/changeTextMessages.ts';
@@ -163,21 +167,9 @@ export function checkGuestPreconditions(
   guest: GuestOperationState,
   location: GuestLocation,
 ): OperationRejection | null {
-  const { quorum, fencing, isNodeOffline } = location;
   const inapplicable = inapplicableReason(operation, guest);
   if (inapplicable !== null) return rejection('notApplicable', inapplicable);
-  const { lock, haManaged, haState } = guest;
-  const isDisarmed = fencing?.state === 'disarmed' || fencing?.state === 'disarming';
-  const blocker = operationBlocker(operation, {
-    isQuorate: quorum.state === 'notQuorate' ? false : null,
-    disarmed: isDisarmed ? { state: fencing.state, mode: fencing.resourceMode } : null,
-    guest: {
-      offlineNode: isNodeOffline ? (guest.node ?? '') : null,
-      lock,
-      isHaManaged: haManaged === 'managed',
-      haState,
-    },
-  });
+  const blocker = operationBlocker(operation, toOperationConditions(location, guest, location.isNodeOffline));
   return blocker === null ? checkPrivileges(operation, location) : rejectionFor(blocker);
 }
 

@@ -12,6 +12,7 @@ export const fieldReports = referenceData('findings/0.6.0/field/');
 /** The storages of a report, by name. */
 export interface FieldDescription {
   readonly storages: Record<string, Record<string, unknown>>;
+  readonly guests: Record<string, Record<string, unknown>>;
 }
 
 /**

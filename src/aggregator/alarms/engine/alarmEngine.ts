@@ -204,6 +204,11 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return this.#clusters.get(cluster ?? '')?.evidenceOf(id);
   }
 
+  /** Returns the ID of the alarm that explains this one. */
+  causeOf({ cluster, id }: Pick<FleetAlarm, 'cluster' | 'id'>): string | undefined {
+    return this.#clusters.get(cluster ?? '')?.update?.alarms.find((alarm) => alarm.id === id)?.explainedBy;
+  }
+
   /** Returns when an alarm that is open in the store has started. */
   storedStartTime(id: string): number | undefined {
     return this.#storedStartTimes.get(id);

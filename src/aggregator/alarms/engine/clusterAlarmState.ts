@@ -6,6 +6,7 @@ import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { alarmKind } from '../../../domain/alarms/alarmKinds.ts';
+import { explainAlarms } from '../../../domain/alarms/causes/explainAlarms.ts';
 import { withEvidence } from '../../../domain/alarms/evidence/withEvidence.ts';
 import { stripConnectionId, toAlarmDisplay, toFleetAlarm } from '../../../domain/alarms/fleetAlarms.ts';
 import { type FutileAttempt, withoutFutileRemedies } from '../../../domain/alarms/futileRemedies.ts';
@@ -114,37 +115,42 @@ export class ClusterAlarmState {
     this.#isOutdated = false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
-    const shown = new Set(shownAlarms);
-    const rows = ruleAlarms.map((raised) => {
-      const id = stripConnectionId(raised.id, raised.connectionId);
-      const alarm = withEvidence(
-        entry,
-        withoutFutileRemedies(input.model, entry, raised, input.futileAttempts),
-        this.#evidence.get(id),
-      );
-      // The system clock may have been set back, so no start is later than now.
-      const firstSeenMs = Math.min(
-        this.#openAlarms.get(id)?.sinceMs ?? nowMs,
-        storedStartTimes.get(id) ?? nowMs,
+    const shown = new Set(shownAlarms.map(({ id }) => id));
+    const toWireId = (id: string): string => stripConnectionId(id, entry.connection.id);
+    // The system clock may have been set back, so no start is later than now.
+    const firstSeenOf = ({ id }: Alarm): number =>
+      Math.min(
+        this.#openAlarms.get(toWireId(id))?.sinceMs ?? nowMs,
+        storedStartTimes.get(toWireId(id)) ?? nowMs,
         nowMs,
       );
+    const examined = ruleAlarms.map((raised) =>
+      withEvidence(
+        entry,
+        withoutFutileRemedies(input.model, entry, raised, input.futileAttempts),
+        this.#evidence.get(toWireId(raised.id)),
+      ),
+    );
+    const rows = explainAlarms(input.model, entry, examined, firstSeenOf).map((alarm) => {
+      const id = toWireId(alarm.id);
+      const firstSeenMs = firstSeenOf(alarm);
       const isStartRestored =
         alarmKind(alarm.kind).usesFirstSeenTime === true && firstSeenMs < firstEvaluationMs;
       return {
-        alarm: toFleetAlarm(alarm, entry, firstSeenMs, !shown.has(raised)),
+        alarm: toFleetAlarm(alarm, entry, firstSeenMs, !shown.has(alarm.id)),
         display: this.#displayOf(id, alarm, alarm.sinceMs !== null || isStartRestored),
         source: alarm,
-        evidence: alarm.evidence,
       };
     });
     this.#displays = new Map(rows.map(({ alarm, source, display }) => [alarm.id, { source, display }]));
     const current = new Set(rows.map(({ alarm }) => alarm.id));
     for (const [id, alarm] of this.#openAlarms)
       if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
-    const streamed = rows.map(({ alarm, display, evidence }) => ({
+    const streamed = rows.map(({ alarm, display, source: { evidence, explainedBy } }) => ({
       ...alarm,
       display,
       ...(evidence && { evidence }),
+      ...(explainedBy && { explainedBy: toWireId(explainedBy) }),
     }));
     const update: AlarmUpdate = {
       cluster: entry.record.key,

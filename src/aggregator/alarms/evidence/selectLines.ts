@@ -185,10 +185,15 @@ export function quoteLines(ranked: readonly RankedLine[], proof?: TimedLine): Lo
     )
     .filter(({ rank }, position) => position < (rank === ranks.routine ? minLines : maxLines))
     .sort((a, b) => a.index - b.index)
-    .map(({ line: { atMs, program, pid, message }, count }) => {
+    .map(({ line: { atMs, program, pid, message }, count, rank }) => {
       const text =
         program === '' ? message.trim() : `${program}${pid === null ? '' : `[${pid}]`}: ${message}`;
-      return { atMs, count, text: plainTextWithEnd(text, maxLineLength) };
+      return {
+        atMs,
+        count,
+        text: plainTextWithEnd(text, maxLineLength),
+        ...(rank === ranks.proof && { isProof: true }),
+      };
     });
 }
 

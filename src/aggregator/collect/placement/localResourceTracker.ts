@@ -161,7 +161,9 @@ export class LocalResourceTracker implements Subject {
     const servers = new Set(
       clusters[0]?.checks?.servedStorages?.flatMap(({ vmid, users }) => (users.length > 0 ? vmid : [])),
     );
-    const tracked = guests.filter((guest) => isTracked(guest, atRisk, withoutStorage, servers));
+    const { unexpectedStops = [], failedStarts = [] } = clusters[0] ?? {};
+    const down = new Set([...unexpectedStops, ...failedStarts].map(({ vmid }) => vmid));
+    const tracked = guests.filter((guest) => isTracked(guest, atRisk, withoutStorage, down, servers));
     this.#haGuests = tracked.filter(({ haManaged }) => haManaged === 'managed');
     this.#restore();
     this.#configs.setGuests(tracked, { onlineNodes, isReadable }, this.#unloadedHaGuests());
@@ -268,6 +270,7 @@ function isTracked(
   guest: Guest,
   atRisk: ReadonlySet<string>,
   withoutStorage: ReadonlySet<string>,
+  down: ReadonlySet<number>,
   servers: ReadonlySet<number>,
 ): guest is Guest & GuestLocation {
   if (guest.kind === 'unknown' || guest.node === null) return false;
@@ -276,7 +279,8 @@ function isTracked(
     guest.status === 'io-error' ||
     // Whether it can leave its node decides whether other guests keep their storage.
     servers.has(guest.vmid) ||
-    // Stopped guests also decide whether an unavailable storage is in use.
-    (atRisk.has(guest.node) && (guest.status === 'running' || withoutStorage.has(guest.node)))
+    // Stopped guests also decide whether an unavailable storage is in use, and a full one may have stopped them.
+    (atRisk.has(guest.node) &&
+      (guest.status === 'running' || withoutStorage.has(guest.node) || down.has(guest.vmid)))
   );
 }

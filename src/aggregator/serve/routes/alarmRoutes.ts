@@ -60,7 +60,8 @@ export function registerAlarmRoutes(
         )
         .map((alarm) => {
           const evidence = alarms.evidenceOf(alarm);
-          return evidence === undefined ? alarm : { ...alarm, evidence };
+          const explainedBy = alarms.causeOf(alarm);
+          return { ...alarm, ...(evidence && { evidence }), ...(explainedBy && { explainedBy }) };
         }),
     };
   });

@@ -16,6 +16,7 @@ const logExcerptSchema = lazyObject(() => ({
         .string()
         .describe('The program and its message. Command lines and recognizable secrets are redacted.'),
       count: z.number().catch(1).describe('How many lines differed from it only in their numbers.'),
+      isProof: z.boolean().optional().catch(undefined).describe('Set if it proves the cause.'),
     }),
   ).describe('A few lines about the subject, and the unusual ones beside them, oldest first.'),
   note: z

@@ -5,7 +5,7 @@ import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
 import { pageActionSchema } from '../../pageElements.ts';
 import { silenceSchema } from './acknowledgement.ts';
 import { evidenceField } from './alarmEvidence.ts';
-import { fleetAlarmSchema } from './fleetAlarm.ts';
+import { explainedByField, fleetAlarmSchema } from './fleetAlarm.ts';
 
 /** Alarms in the fleet stream, with the fields that the extension needs to display them. */
 
@@ -71,6 +71,7 @@ export const streamedAlarmSchema = fleetAlarmSchema.extend({
   /** `null` if the alarm has no structured headline. The client then shows `summary`. */
   display: alarmDisplaySchema.nullable().catch(null).default(null),
   evidence: evidenceField(),
+  explainedBy: explainedByField(),
 });
 export type StreamedAlarm = z.infer<typeof streamedAlarmSchema>;
 

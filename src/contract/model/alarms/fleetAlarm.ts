@@ -16,6 +16,16 @@ export const alarmAcknowledgementSchema = lazyObject(() => ({
 }));
 export type AlarmAcknowledgement = z.infer<typeof alarmAcknowledgementSchema>;
 
+/** The field that names an alarm's cause. Routes and the stream have it, and notifications do not. */
+export const explainedByField = () =>
+  z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The ID of the alarm about a storage or a guest that it depends on. Fix that one first. Since 0.9.0.',
+    );
+
 /** A current condition that needs attention. */
 export const fleetAlarmSchema = lazyObject(() => ({
   id: z.string().describe('Stable for as long as the alarm lasts, and the same on all aggregators.'),

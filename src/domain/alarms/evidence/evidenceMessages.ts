@@ -78,6 +78,9 @@ export const evidenceMessages = defineMessages('evidence', {
     'Check what blocked the HA services on {node}, such as a hung storage or a very high load.',
   kernelNextStep:
     "Search for the first line of the kernel's report. If the kernel was updated recently, boot the previous one. Otherwise test the memory of {node}.",
+  namedSettingNextStep: 'The error names the setting "{key}: {value}".',
+  bindMountNextStep: 'Check that {paths} {count:exists|exist} on {node}, and {count:is|are} mounted.',
+  mountAll: 'Mount…',
   undo: 'Undo Change of {key}…',
   forGuest: '{guest}: {label}',
   undoTitle: 'Undo Change',

@@ -6,6 +6,7 @@ import type {
   RecentChange,
   SubjectEvidence,
 } from '../../../contract/model/alarms/alarmEvidence.ts';
+import { adviceForError } from '../../states/errorAdvice.ts';
 import { evidenceMessages as messages } from './evidenceMessages.ts';
 
 /** Arranges the evidence of an alarm for pages, terminals and messages. Every text is one line without control characters. */
@@ -14,7 +15,11 @@ import { evidenceMessages as messages } from './evidenceMessages.ts';
 export interface EvidenceSection {
   readonly label: string;
   /** A quote is a text from the node, and anything else is ours. */
-  readonly lines: readonly { readonly text: string; readonly isQuote?: boolean }[];
+  readonly lines: readonly {
+    readonly text: string;
+    readonly isQuote?: boolean;
+    readonly isDeciding?: boolean;
+  }[];
   /** The end of the period in the node's journal, or the task, from which the lines are taken. */
   readonly logAtMs?: number;
   readonly upid?: string;
@@ -62,7 +67,7 @@ export function evidenceSections(subject: SubjectEvidence, explanation = ''): Ev
         own(
           upid !== null && explanation.includes(`"${error}`) ? title : messages.failureLine({ title, error }),
         ),
-        ...lines.map(quote),
+        ...markDecidingLine(lines, explanation),
       ],
       ...(upid !== null && { upid }),
     })),
@@ -74,7 +79,10 @@ export function evidenceSections(subject: SubjectEvidence, explanation = ''): Ev
     ...logs.map(({ period, lines, note, untilMs }) => ({
       label: period === 'previousBoot' ? messages.loggedBeforeBoot() : messages.logged(),
       lines: [
-        ...lines.map((line) => quote(`${formatTimeWithSeconds(line.atMs)} ${excerptLineText(line)}`)),
+        ...lines.map((line) => ({
+          ...quote(`${formatTimeWithSeconds(line.atMs)} ${excerptLineText(line)}`),
+          ...(line.isProof && { isDeciding: true }),
+        })),
         ...(note === null ? [] : [own(note.text)]),
       ],
       logAtMs: untilMs,
@@ -90,6 +98,15 @@ export function evidenceSections(subject: SubjectEvidence, explanation = ''): Ev
   return sections.filter(({ lines }) => lines.length > 0);
 }
 
+/** Marks the line of a task's log with a known error, or else with the error that the alarm quotes, or else its last error. */
+function markDecidingLine(lines: readonly string[], explanation: string): EvidenceSection['lines'] {
+  const deciding =
+    lines.find((line) => adviceForError(line) !== null) ??
+    lines.find((line) => explanation.includes(`"${line.replace(/^(?:INFO|ERROR): /, '')}"`)) ??
+    lines.findLast((line) => line.startsWith('ERROR: '));
+  return lines.map((line) => ({ ...quote(line), ...(line === deciding && { isDeciding: true }) }));
+}
+
 /** Returns the sentences about what the evidence lacks. */
 export function evidenceGapTexts({ gaps, omittedSubjects: count }: AlarmEvidence): string[] {
   return [
@@ -98,18 +115,36 @@ export function evidenceGapTexts({ gaps, omittedSubjects: count }: AlarmEvidence
   ];
 }
 
-/** Formats evidence as indented plain text, without the errors that the explanation above it quotes. */
-export function evidenceLines(evidence: AlarmEvidence, explanation = ''): string[] {
+/**
+ * Formats evidence as indented plain text, without the errors that the explanation above it quotes.
+ *
+ * @param mark precedes the deciding lines, and has two characters.
+ */
+export function evidenceLines(evidence: AlarmEvidence, explanation = '', mark = '  '): string[] {
   return [
     ...evidence.subjects.flatMap((subject) => {
       const lines = evidenceSections(subject, explanation).flatMap(({ label, lines }) => [
         `  ${label}`,
-        ...lines.map(({ text }) => `    ${text}`),
+        ...lines.map(({ text, isDeciding }) => `  ${isDeciding ? mark : '  '}${text}`),
       ]);
       return lines.length === 0 ? [] : [plainText(subject.label), ...lines];
     }),
     ...evidenceGapTexts(evidence),
   ];
+}
+
+/** Returns the proven cause as a title, and the evidence without it. A cause of only some subjects is no title. */
+export function splitTitle(evidence: AlarmEvidence | undefined): {
+  readonly title: string | null;
+  readonly rest: AlarmEvidence | undefined;
+} {
+  const [subject, other] = evidence?.subjects ?? [];
+  if (evidence === undefined || subject?.cause == null || other !== undefined || evidence.omittedSubjects > 0)
+    return { title: null, rest: evidence };
+  return {
+    title: plainText(subject.cause.text, 300).replace(/\.$/, ''),
+    rest: { ...evidence, subjects: [{ ...subject, cause: null }] },
+  };
 }
 
 /** Returns the first cause that a log line proves. */

@@ -1,5 +1,8 @@
 import { cdMedium } from '../../../base/cdDrive.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
+import { formatNameList } from '../../../base/format.ts';
+import { volumeOf } from '../../../base/guestDisk.ts';
+import { parsePropertyString } from '../../../base/propertyString.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { haveSameEffect, optionsOfKey, optionText } from '../../../contract/intent/options/guestOptions.ts';
 import type {
@@ -10,11 +13,13 @@ import type {
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { toFleetId } from '../../model/fleetIds.ts';
 import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
+import { activationAdvice } from '../../states/storageStates.ts';
 import { nameText } from '../../text/labels.ts';
 import { commandButtons } from '../../text/operationButtons.ts';
 import type { Alarm } from '../alarm.ts';
 import { alarmKind } from '../alarmKinds.ts';
 import { alarmMessages } from '../alarmMessages.ts';
+import { stripConnectionId } from '../fleetAlarms.ts';
 import { vmidOf } from '../guestNames.ts';
 import { evidenceScopeOf } from '../kinds/evidenceScopes.ts';
 import { deviceFixButton } from '../rules/startObstacleAlarms.ts';
@@ -37,7 +42,14 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
   const fixes = subjects.map((subject) => fixOf(entry, subject));
   const evidence = { ...read, subjects };
   const fix = joinFixes(subjects, fixes);
-  if (fix === null) return { ...alarm, evidence, nextStep: nextStepAfter(alarm, subjects) ?? alarm.nextStep };
+  if (alarm.kind === 'storageUnavailable') return { ...withStorageError(entry, alarm, subjects), evidence };
+  const settingStep = subjects.length === 1 ? describeSuspectSettings(subjects[0]) : null;
+  if (fix === null)
+    return {
+      ...alarm,
+      evidence,
+      nextStep: nextStepAfter(alarm, subjects) ?? joinSentences(settingStep, alarm.nextStep),
+    };
   // Starting is still right for the other guests of the alarm.
   const isPremature = !fixes.includes(null) && subjects.length >= vmids.size;
   const own = alarm.actions
@@ -54,9 +66,45 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
   return {
     ...alarm,
     evidence,
-    nextStep: joinSentences(fix.nextStep ?? null, alarm.nextStep),
+    nextStep: joinSentences(fix.nextStep ?? settingStep, alarm.nextStep),
     actions: [...commands, ...fix.buttons, ...own.filter((button) => !commands.includes(button))],
   };
+}
+
+/** Once the storage's own error is quoted, the command that would show it is of no use. */
+function withStorageError(entry: ClusterEntry, alarm: Alarm, subjects: readonly SubjectEvidence[]): Alarm {
+  const subject = subjects.find(({ failures }) => failures.length > 0);
+  const storage = entry.connection.connection.store
+    .list('storages')
+    .get(stripConnectionId(alarm.recordId, alarm.connectionId));
+  if (subject === undefined || storage === undefined || storage.hasThinPoolFailed) return alarm;
+  const { diagnosis } = alarmKind(alarm.kind).remedy;
+  const nodeId = toFleetId(entry.connection.id, `node:${entry.record.key}/${subject.node}`);
+  return {
+    ...alarm,
+    nextStep: activationAdvice(storage),
+    actions: [
+      // Proxmox mounts a share by itself, but not a directory.
+      ...(storage.type === 'dir' || storage.type === 'btrfs'
+        ? commandButtons(nodeId, 'mount -a', messages.mountAll())
+        : []),
+      ...alarm.actions.filter(({ action }) => action.kind !== 'nodeCommand' || action.command !== diagnosis),
+    ],
+  };
+}
+
+function describeSuspectSettings(subject: SubjectEvidence | undefined): string | null {
+  if (subject?.isStartUnchanged !== true) return null;
+  const [named] = subject.namedSettings;
+  if (named !== undefined) return messages.namedSettingNextStep(named);
+  const paths = (subject.bindMounts ?? []).map(({ value }) => volumeOf(parsePropertyString(value)));
+  return paths.length === 0
+    ? null
+    : messages.bindMountNextStep({
+        count: paths.length,
+        paths: formatNameList(paths, 4),
+        node: nameText(subject.node),
+      });
 }
 
 /** Returns the next step that replaces the general advice of an alarm, if the evidence is more specific. */

@@ -8,7 +8,7 @@ import { needsBackup } from '../../../contract/model/guests/testCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { failedBackupsOf, failedThawsOf } from '../../../contract/model/storage/failedThaw.ts';
 import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
-import { adviceForError } from '../../states/errorAdvice.ts';
+import { adviceForError, isLastingError } from '../../states/errorAdvice.ts';
 import { nameText } from '../../text/labels.ts';
 import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
@@ -43,6 +43,8 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
     const common = describeTask(input, backup, guest);
     const reason = backup.guests?.[0]?.reason ?? status;
     const ended = describeEnd(input, endMs, reason);
+    const advice = adviceForError(reason);
+    const retry = reason === status ? messages.backupNextStep() : messages.quotedNextStep();
     return clusterAlarm(entry, {
       ...common,
       kind: hasFailed ? 'backupFailed' : 'backupWarning',
@@ -51,9 +53,7 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
       condition: hasFailed ? messages.failed : messages.completedWithWarnings,
       impact: backupImpact(backup, guests.length),
       explanation: `${ended} ${describeMissingBackups(backup, guests.length)}`,
-      nextStep: hasFailed
-        ? joinSentences(adviceForError(reason), messages.backupNextStep())
-        : messages.backupWarningNextStep(),
+      nextStep: hasFailed ? joinSentences(advice, retry) : messages.backupWarningNextStep(),
       ...(isPruneFailure && {
         condition: messages.pruneFailed,
         impact: null,
@@ -75,7 +75,12 @@ export function backupAlarms(input: AlarmContext): Alarm[] {
         (vmid === null && backup.guests === null) ||
         guest === undefined
           ? []
-          : [retryButton(input, guests, backup.storage)]),
+          : [
+              {
+                ...retryButton(input, guests, backup.storage),
+                ...(isLastingError(reason) && { isPremature: true }),
+              },
+            ]),
         ...(canIgnore
           ? [
               {
@@ -175,7 +180,11 @@ export interface BackupProblemTarget {
 }
 
 /** Returns the target of an alarm about failed, missed or missing backups, or `null` for any other alarm. */
-export function backupTargetOf({ id, kind, sinceMs }: FleetAlarm): BackupProblemTarget | null {
+export function backupTargetOf({
+  id,
+  kind,
+  sinceMs,
+}: Pick<FleetAlarm, 'id' | 'kind' | 'sinceMs'>): BackupProblemTarget | null {
   if (kind === 'backupFailed') return { jobId: null, storage: storageOfFailure(id), sinceMs };
   if (kind !== 'backupMissed' && kind !== 'backupMissing') return null;
   return { jobId: id.split(' ')[2] ?? null, storage: null, sinceMs };

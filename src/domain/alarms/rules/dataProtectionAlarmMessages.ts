@@ -32,6 +32,7 @@ export const dataProtectionAlarmMessages = defineMessages('dataProtectionAlarm',
     'The hook script is not known to have succeeded in this job since, so its work, such as an off-site copy, may be missing. That does not affect the stored backups.',
   hookNextStep:
     'Read the error in the task log, and correct or install the script. Then run each job that uses it in Proxmox as root, or wait for their next runs.',
+  quotedNextStep: 'Fix the cause of this error, then run the backup again.',
   backupNextStep: 'Check the task log, then run the backup again.',
 
   replication: 'Replication to {node}',

@@ -4,7 +4,7 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const lostMountMessages = defineMessages('lostMount', {
   storage: 'Storage {storage}',
   notMounted: 'is not mounted on {nodes}',
-  impact: 'Writes go to the system disk',
+  impact: 'writes go to the system disk',
   explanation:
     'It was on a file system of {size}, and is now a directory on the system disk. Its earlier files are not visible until that file system is mounted again.',
   nextStep:
