@@ -26,7 +26,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('muted' in span) return html`<span class="subtitle">${span.muted}</span>`;
   if ('aside' in span) return html`<span class="subtitle aside" title=${span.aside}>${span.aside}</span>`;
   if ('code' in span)
-    return html`<code class=${span.isOwnLine === true ? 'quoted-line' : nothing}>${span.code}</code>`;
+    return html`<code class=${span.isOwnLine === true ? 'quoted-line' : nothing}>${span.isMarked === true ? html`<mark>${span.code}</mark>` : span.code}</code>`;
   if ('tag' in span) return html`<span class="tag" .style=${`--hue:${hueOf(span.tag)}`}>${span.tag}</span>`;
   if ('state' in span)
     return span.isOwnLine === true
@@ -56,7 +56,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('note' in span) return html`<span class="note">${span.note}</span>`;
   if ('menu' in span) {
     const { button, menu } = span;
-    return html`<span class="row-actions">${button !== null && isSupported(button) ? actionLink(button.label, button.action) : nothing}${
+    return html`<span class=${button?.isPrimary === true ? 'row-actions leading' : 'row-actions'}>${button !== null && isSupported(button) ? actionLink(button.label, button.action) : nothing}${
       menu.groups.flat().some(isSupported) ? renderMenu({ ...menu, isIconOnly: true }) : nothing
     }</span>`;
   }

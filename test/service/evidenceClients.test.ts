@@ -6,11 +6,13 @@ import type { Alarm } from '../../src/domain/alarms/alarm.ts';
 import { evidenceMessages as messages } from '../../src/domain/alarms/evidence/evidenceMessages.ts';
 import { withEvidence } from '../../src/domain/alarms/evidence/withEvidence.ts';
 import { toSharedAlarm } from '../../src/domain/alarms/suppression/sharedAcknowledgements.ts';
-import { alarmButtons, alarmDetails } from '../../src/ui/alarms/alarmList.ts';
+import { AlarmList, alarmButtons, alarmDetails } from '../../src/ui/alarms/alarmList.ts';
 import { chooseFix } from '../../src/ui/alarms/remedyButtons.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
+import type { PageServices } from '../../src/ui/pages/pageController.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { runCommand } from '../support/runCommand.ts';
+import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 describe('the evidence of an alarm in the clients', function () {
@@ -64,8 +66,22 @@ describe('the evidence of an alarm in the clients', function () {
 
   it('is in the expanded row, whose button shows the memory instead of starting the guest', () => {
     const details = JSON.stringify(alarmDetails(flows.context.model, alarm()));
-    assert.match(details, /out-of-memory killer.*Killed process.*"kind":"nodeLog"/);
+    assert.match(details, /Killed process.*"isMarked":true.*"kind":"nodeLog"/);
     assert.equal(fixOf(alarm())?.kind, 'guests');
+  });
+
+  it('makes the cause the title of a row with three buttons and a chart of the memory', async () => {
+    const list = new AlarmList(flows.context as unknown as PageServices, () => undefined);
+    list.expand(alarm());
+    const row = () => list.row({ alarm: alarm(), effects: [] });
+    await eventually(
+      async () => row(),
+      ({ expander }) => JSON.stringify(expander?.details).includes('"kind":"chart"'),
+    );
+    const { summary, fix, expander } = row();
+    assert.match(JSON.stringify(summary), /out-of-memory killer/);
+    const others = expander?.details?.flatMap((block) => (block.kind === 'buttons' ? block.buttons : []));
+    assert.deepEqual([fix?.isPrimary, others?.length], [true, 2]);
   });
 
   it('is copied as a report', async () => {

@@ -2,7 +2,7 @@ import { plainText } from '../../base/text.ts';
 import { isUnsupportedRoute, longTimeoutMs } from '../../client/apiCaller.ts';
 import { alarmRoutes } from '../../contract/alarmRoutes.ts';
 import { evidenceMessages } from '../../domain/alarms/evidence/evidenceMessages.ts';
-import { evidenceLines } from '../../domain/alarms/evidence/evidenceText.ts';
+import { evidenceLines, splitTitle } from '../../domain/alarms/evidence/evidenceText.ts';
 import { incidentReport } from '../../domain/alarms/evidence/incidentReport.ts';
 import { evidenceScopeOf } from '../../domain/alarms/kinds/evidenceScopes.ts';
 import { CommandError, printNotes } from '../commandLine.ts';
@@ -12,7 +12,7 @@ import { readCurrentAlarms, shortAlarmId } from './alarmCommands.ts';
 import { logsMessages as messages } from './logsMessages.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages } from './operatorMessages.ts';
-import { printResult } from './output.ts';
+import { printResult, printsForPerson } from './output.ts';
 import { printRemedies } from './remedyNotes.ts';
 
 /** Prints a current or past alarm with its evidence. */
@@ -29,19 +29,40 @@ export const explainCommand = defineCommand<{ readonly report?: boolean }>(
       evidenceMessages[
         evidence ? 'nothingFound' : evidenceScopeOf(kind) === null ? 'none' : 'notCollected'
       ]();
-    const lines = evidence === undefined ? [] : evidenceLines(evidence, explanation);
+    const isActive = endedMs === null;
+    const forScript = (): string[] => {
+      const lines = evidence === undefined ? [] : evidenceLines(evidence, explanation);
+      return [
+        plainText(summary, 1_000),
+        plainText(explanation, 4_000),
+        '',
+        ...(lines.length === 0 ? [none] : lines),
+      ];
+    };
+    const step = isActive && nextStep !== '' ? [messages.nextStep({ step: plainText(nextStep, 2_000) })] : [];
+    const forPerson = (): string[] => {
+      const { title, rest } = splitTitle(evidence);
+      const lines = rest === undefined ? [] : evidenceLines(rest, explanation, '> ');
+      return [
+        ...(title === null ? [] : [title]),
+        plainText(summary, 1_000),
+        ...step,
+        ...(title === null ? [plainText(explanation, 4_000)] : []),
+        '',
+        ...(lines.length === 0 ? [none] : lines),
+      ];
+    };
     printResult(options, alarm, () =>
       options.report
         ? incidentReport(alarm).trimEnd().split('\n')
-        : [
-            plainText(summary, 1_000),
-            plainText(explanation, 4_000),
-            '',
-            ...(lines.length === 0 ? [none] : lines),
-          ],
+        : printsForPerson(options)
+          ? forPerson()
+          : forScript(),
     );
+    // Standard output stays as scripts know it.
+    if (!options.report && !options.json && !printsForPerson(options)) printNotes(...step);
     if (options.report && !options.json) printNotes(evidenceMessages.reviewReport());
-    if (endedMs === null && !options.report) printRemedies(options, [{ text: summary, remedies, nextStep }]);
+    if (isActive && !options.report) printRemedies(options, [{ text: summary, remedies }]);
     return exitCodes.ok;
   },
 );

@@ -15,6 +15,7 @@ export const logsMessages = defineMessages('cliLogs', {
   alarmWithoutNode: 'This alarm is not tied to a node. Name the node whose log you want.',
   explain: 'show what was logged, what failed and what changed before an alarm',
   reportOption: 'print the timeline as Markdown, for a colleague or a forum',
+  nextStep: 'Next step: {step}',
   explainHint: 'To see why, run: proxbox explain {id}',
   unsupported: '{server} does not support this command. It needs an aggregator of version 0.8.0 or later.',
 });

@@ -1,4 +1,4 @@
-import { plainText } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import { guestLabel, guestTitle } from '../../contract/guestName.ts';
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
@@ -6,12 +6,15 @@ import { maxHistoryGuests } from '../../contract/model/history.ts';
 import type { Block, Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
+import { type AlarmGroup, isOutage, worstOf } from '../../domain/alarms/alarmCauses.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
 import { acknowledgementText } from '../../domain/alarms/alarmStatus.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
-import { provenCause } from '../../domain/alarms/evidence/evidenceText.ts';
+import { provenCause, splitTitle } from '../../domain/alarms/evidence/evidenceText.ts';
 import { evidenceScopeOf } from '../../domain/alarms/kinds/evidenceScopes.ts';
+import { listProblems } from '../../domain/alarms/listProblems.ts';
 import { procedures } from '../../domain/alarms/procedures.ts';
+import { isRemedy } from '../../domain/alarms/remedies.ts';
 import { serverAlarmId } from '../../domain/alarms/reportedAlarms.ts';
 import type { Acknowledgement } from '../../domain/alarms/suppression/acknowledgement.ts';
 import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
@@ -21,9 +24,10 @@ import { alarmSourceName, headlineWithCluster } from '../../domain/notifications
 import { deliveryTextMessages } from '../../domain/notifications/deliveryTextMessages.ts';
 import { singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
-import { buttons, text } from '../pages/blocks.ts';
+import { buttons } from '../pages/blocks.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { alarmFacts, recordLink, severitySpan } from './alarmCells.ts';
+import { AlarmTrends } from './alarmTrends.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { evidenceFacts, reportButton, withoutGuesses } from './evidenceFacts.ts';
 import { ExpandedRows } from './expandedRows.ts';
@@ -43,13 +47,16 @@ export interface AlarmListOptions {
   readonly isCompact: boolean;
 }
 
-/** The table of active alarms. A row expands to the guests, the next step and the actions. */
+/** The table of active alarms, with one row for each cause. A row expands to the guests, the next step and the actions. */
 export class AlarmList {
   readonly #services: PageServices;
   readonly #expanded = new ExpandedRows();
 
-  constructor(services: PageServices) {
+  readonly #trends: AlarmTrends;
+
+  constructor(services: PageServices, onChange: () => void) {
     this.#services = services;
+    this.#trends = new AlarmTrends(services, onChange);
   }
 
   expand({ id }: Alarm): void {
@@ -59,7 +66,7 @@ export class AlarmList {
   build(alarms: readonly Alarm[], { isCompact }: AlarmListOptions): ListBlock {
     return problemTable(
       messages.title(),
-      alarms.map((alarm) => this.row(alarm)),
+      listProblems(this.#services.model, alarms).map((group) => this.row(group)),
       isCompact,
     );
   }
@@ -77,55 +84,78 @@ export class AlarmList {
     return command !== undefined;
   }
 
-  /**
-   * Builds the row of an alarm.
-   *
-   * @param notes shown below the headline while the row is collapsed.
-   * @param effects the alarms whose details follow its own.
-   */
-  row(alarm: Alarm, notes: readonly string[] = [], effects: readonly Alarm[] = []): ProblemRow {
+  /** Builds the row of an alarm. The alarms that it explains are named below its headline, and listed in its details. */
+  row(group: AlarmGroup): ProblemRow {
     const { model } = this.#services;
+    const { alarm, effects } = group;
     const { clusterId, recordId, acknowledged } = alarm;
+    const worst = worstOf(group);
     const subject = alarm.subject && withNameFirst(model, alarm, alarm.subject);
     // An alarm that escalates keeps its row.
     const id = baseAlarmId(alarm.id);
     const headline = withNameFirst(model, alarm, staticHeadline(alarm));
     const title = headlineWithCluster(model, alarm, headline);
+    const cause = splitTitle(alarm.evidence).title;
     const object = recordLink(model, recordId, subject ?? '');
     const summary =
-      subject !== null && headline.startsWith(subject)
-        ? [object, headline.slice(subject.length)]
-        : [headline];
-    const reason = alarm.advisory?.detail ?? provenCause(alarm.evidence);
+      cause !== null
+        ? [withNameFirst(model, alarm, cause)]
+        : subject !== null && headline.startsWith(subject)
+          ? [object, headline.slice(subject.length)]
+          : [headline];
+    const reason = cause === null ? (alarm.advisory?.detail ?? provenCause(alarm.evidence)) : alarm.impact;
     const detail = reason === null ? [] : ['. ', { muted: plainText(reason, 300) }];
+    const { fix, others, menu } = arrangeButtons(model, alarm);
     const expander = this.#expanded.expander(id, title, () => [
-      ...alarmDetails(model, alarm),
-      ...effects.flatMap((effect) => [
-        text([{ strong: staticHeadline(effect) }]),
-        ...alarmDetails(model, effect),
-      ]),
+      this.details(alarm),
+      buttons(...others),
+      ...(effects.length === 0
+        ? []
+        : [
+            problemTable(
+              messages.effects(),
+              effects.map((effect) => {
+                const { cluster: _same, ...row } = this.row({ alarm: effect, effects: [] });
+                return row;
+              }),
+            ),
+          ]),
     ]);
-    const actions = alarmButtons(model, alarm);
-    const fix = chooseFix(actions.slice(0, ownButtons(alarm).length));
+    const isCollapsed = expander.details === null;
     return {
       id,
       // An acknowledged alarm and an advisory keep their severity, but their rows are not highlighted.
-      ...(acknowledged === null && alarm.advisory === undefined ? { tone: alarmTone(alarm) } : {}),
+      ...(acknowledged === null && alarm.advisory === undefined ? { tone: alarmTone(worst) } : {}),
       expander,
       subject: title,
-      severity: [severitySpan(severityOf(alarm))],
+      severity: [severitySpan(severityOf(worst))],
       ...(singleNodeOf(model) === undefined && {
         cluster: [recordLink(model, clusterId, alarmSourceName(model, alarm))],
       }),
-      summary: [
-        ...summary,
-        ...(expander.details === null ? [...detail, ...notes.map((note) => ({ note }))] : []),
-      ],
+      summary: [...summary, ...(isCollapsed ? [...detail, ...this.#notes(group)] : [])],
       age: ageCell(alarm),
       ...(acknowledged !== null && { acknowledgment: [acknowledgmentSpan(acknowledged)] }),
-      fix,
-      menu: actions.filter((button) => button !== fix),
+      fix: isCollapsed ? fix : fix && { ...fix, isPrimary: true },
+      menu,
     };
+  }
+
+  /** Returns the details of an alarm, beside its chart if it has one. */
+  details(alarm: Alarm): Block {
+    const facts = alarmDetails(this.#services.model, alarm);
+    const chart = this.#trends.chartOf(alarm);
+    return chart === null ? facts : { kind: 'columns', blocks: [facts, chart] };
+  }
+
+  /** An outage also says what will happen next. */
+  #notes({ alarm, effects }: AlarmGroup): Span[] {
+    const problems = joinSentences(
+      ...effects.map((effect) => `${withNameFirst(this.#services.model, effect, staticHeadline(effect))}.`),
+    );
+    return [
+      ...(isOutage(alarm) ? [{ note: alarm.explanation }] : []),
+      ...(problems === '' ? [] : [{ note: messages.related({ problems }) }]),
+    ];
   }
 }
 
@@ -166,14 +196,14 @@ function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
   };
 }
 
-/** Returns the explanation, the guests, the next step and the actions of an alarm. */
-export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
+/** Returns the next step, the explanation, the guests and the evidence of an alarm, without a cause that is its title. */
+export function alarmDetails(model: FleetModel, alarm: Alarm): Block {
   const { acknowledged } = alarm;
   const start = startOf(alarm);
   const shown = alarm.kind === 'guestStopped' ? withoutGuesses(alarm, alarm.evidence) : alarm;
   const facts = [
     ...alarmFacts(model, shown),
-    ...evidenceFacts(model, alarm.clusterId, alarm.evidence, shown.explanation),
+    ...evidenceFacts(model, alarm.clusterId, splitTitle(alarm.evidence).rest, shown.explanation),
   ];
   for (const { action } of alarm.actions)
     if (action.kind === 'nodeCommand')
@@ -192,12 +222,28 @@ export function alarmDetails(model: FleetModel, alarm: Alarm): Block[] {
     });
   if (acknowledged !== null)
     facts.push({ label: messages.acknowledgment(), line: acknowledgementText(acknowledged) });
+  return { kind: 'facts', facts };
+}
+
+/** Returns the first fix of an alarm, at most two buttons to show beside it, and a menu with all but the first. */
+export function arrangeButtons(model: FleetModel, alarm: Alarm) {
   const list = alarmButtons(model, alarm);
-  const count = ownButtons(alarm).length;
-  return [
-    { kind: 'facts', facts },
-    buttons(...list.slice(0, count), recentChangesButton(alarm), ...list.slice(count)),
-  ];
+  const own = list.slice(0, ownButtons(alarm).length);
+  const fix = chooseFix(own);
+  const rest = own.filter((button) => button !== fix);
+  const second = rest.find((button) => isRemedy(button) && button.action.kind !== 'nodeCommand') ?? rest[0];
+  const history = recentChangesButton(alarm);
+  return {
+    fix,
+    others: [...(second === undefined ? [] : [second]), ...list.slice(-1)],
+    menu: [...rest, ...(history === null ? [] : [history]), ...list.slice(own.length)],
+  };
+}
+
+/** Returns the buttons of an alarm for a page without its row. */
+export function outageButtons(model: FleetModel, alarm: Alarm): Block {
+  const { fix, others } = arrangeButtons(model, alarm);
+  return buttons(fix ? { ...fix, isPrimary: true } : null, ...others);
 }
 
 /** Opens the history of an alarm's node or guest. For other objects, it shows the affected guests or else the cluster. */

@@ -1,8 +1,9 @@
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
-import type { PageBlock, PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';
+import { splitTitle } from '../../domain/alarms/evidence/evidenceText.ts';
 import { toSharedAlarm } from '../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { alarmSourceName } from '../../domain/notifications/clusterHeadline.ts';
@@ -12,7 +13,7 @@ import type { PageContent, PageController, PageServices } from '../pages/pageCon
 import { PagePoller } from '../pages/pagePoller.ts';
 import { severitySpan } from './alarmCells.ts';
 import { noFilter } from './alarmFilter.ts';
-import { AlarmList, alarmDetails } from './alarmList.ts';
+import { AlarmList, arrangeButtons } from './alarmList.ts';
 import { alarmsInScope } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 import { ExpandedRows } from './expandedRows.ts';
@@ -42,7 +43,7 @@ class AlarmPage extends BasePage implements PageController {
     const { model, clock } = services;
     this.pageKey = pageKey;
     this.#services = services;
-    this.#others = new AlarmList(services);
+    this.#others = new AlarmList(services, () => this.changed.fire());
     this.#history = this.disposables.add(
       new PagePoller({
         clock,
@@ -112,11 +113,13 @@ class AlarmPage extends BasePage implements PageController {
     const { model } = this.#services;
     const acknowledge = {
       label: messages.acknowledgeNow(),
-      isPrimary: true,
       action: { kind: 'input', name: 'acknowledge', value: alarm.id },
     } as const;
+    const { fix, others, menu } = arrangeButtons(model, alarm);
+    const canAcknowledge = alarm.acknowledged === null && alarm.advisory === undefined;
+    const shown = canAcknowledge ? [...others.slice(0, -1), acknowledge] : others;
     return {
-      title: staticHeadline(alarm),
+      title: splitTitle(alarm.evidence).title ?? staticHeadline(alarm),
       subtitle: alarmSourceName(model, alarm),
       state: [
         severitySpan(severityOf(alarm)),
@@ -131,8 +134,9 @@ class AlarmPage extends BasePage implements PageController {
               },
             ]),
       ],
-      buttons: alarm.acknowledged === null && alarm.advisory === undefined ? [acknowledge] : [],
-      blocks: alarmDetails(model, alarm).map((block): PageBlock => ({ ...block, id: `alarm-${block.kind}` })),
+      buttons: [...(fix === undefined ? [] : [{ ...fix, isPrimary: true }]), ...shown],
+      menus: [{ label: messages.more(), groups: [menu.filter((button) => !shown.includes(button))] }],
+      blocks: [{ ...this.#others.details(alarm), id: 'alarm-facts' }],
     };
   }
 
@@ -159,4 +163,4 @@ class AlarmPage extends BasePage implements PageController {
   }
 }
 
-type AlarmContent = Pick<PageContent, 'title' | 'subtitle' | 'state' | 'buttons' | 'blocks'>;
+type AlarmContent = Pick<PageContent, 'title' | 'subtitle' | 'state' | 'buttons' | 'menus' | 'blocks'>;

@@ -84,6 +84,12 @@ export const alarmViewMessages = defineMessages('alarmView', {
   otherAlarms: 'Other active alarms ({count})',
   alarmNotFound:
     'This alarm was not found among the active and recent alarms of the clusters that you can see.',
+  memoryTrend: 'Memory of {node}',
+  spaceTrend: 'Used space of {storage}',
+  trendValues: 'From {first} up to {peak}',
+  effects: 'Alarms that it causes',
+  more: 'More',
+  related: 'Related: {problems}',
   recentChanges: 'Recent Changes',
   moreActions: 'More actions for {subject}',
   actions: 'Actions',

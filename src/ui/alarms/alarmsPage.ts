@@ -62,7 +62,7 @@ class AlarmsPage extends BasePage implements PageController {
     super();
     const { model, clock } = services;
     this.#services = services;
-    this.#list = new AlarmList(services);
+    this.#list = new AlarmList(services, () => this.changed.fire());
     this.#advisories = this.disposables.add(new AdvisoryReads(services, () => this.changed.fire()));
     this.#history = this.disposables.add(
       new PagePoller({

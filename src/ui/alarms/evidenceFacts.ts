@@ -47,8 +47,8 @@ export function evidenceFacts(
         label,
         line: [
           ...(evidence.subjects.length > 1 ? [{ strong: plainText(subject.label) }, ' '] : []),
-          ...lines.flatMap(({ text, isQuote }): Span[] =>
-            isQuote ? [{ code: text, isOwnLine: true }] : [text, ' '],
+          ...lines.flatMap(({ text, isQuote, isDeciding }): Span[] =>
+            isQuote ? [{ code: text, isOwnLine: true, ...(isDeciding && { isMarked: true }) }] : [text, ' '],
           ),
           ...links.map(toLink),
         ],

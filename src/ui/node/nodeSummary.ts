@@ -9,7 +9,7 @@ import { lrmState } from '../../domain/states/haStackStates.ts';
 import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
-import { alarmDetails } from '../alarms/alarmList.ts';
+import { alarmDetails, outageButtons } from '../alarms/alarmList.ts';
 import { columns, section, tabInput, tiles, timeframeDropdown } from '../pages/blocks.ts';
 import { drainStatusText } from '../prediction/drainStatus.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -43,7 +43,10 @@ export function summaryBlocks(context: NodeContext, timeframe: LoadTimeframe, fa
 export function offlineSummaryBlocks(context: NodeContext, timeframe: LoadTimeframe): PageBlock[] {
   const { model, entry, id } = context;
   const alarm = model.alarms.forCluster(entry.id).find(({ recordId }) => recordId === id);
-  const details = alarm === undefined ? [mutedText(messages.nodeOffline())] : alarmDetails(model, alarm);
+  const details =
+    alarm === undefined
+      ? [mutedText(messages.nodeOffline())]
+      : [alarmDetails(model, alarm), outageButtons(model, alarm)];
   const knownFacts = systemFacts(context).filter(({ line }) => typeof line === 'string');
   return [
     columns('outage', section('outage', messages.outage(), ...details)),

@@ -22,7 +22,7 @@ import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons } from '../text/rowFormatting.ts';
 import { problemListMessages as messages } from './problemListMessages.ts';
-import { causeRow, noticeRow } from './problemRows.ts';
+import { noticeRow } from './problemRows.ts';
 
 const rowLimits = { full: 6, brief: 2 };
 const expandInput = 'problems.expand';
@@ -47,7 +47,7 @@ export class ProblemList implements Disposable {
     this.#objectId = objectId;
     this.#model = services.model;
     this.#onChange = onChange;
-    this.#alarms = new AlarmList(services);
+    this.#alarms = new AlarmList(services, onChange);
     this.#reads = new AdvisoryReads(services, onChange, objectId);
   }
 
@@ -83,7 +83,7 @@ export class ProblemList implements Disposable {
       // A guest's page states the result of its backups itself.
       .filter(({ kind }) => kind !== 'noBackup' && kind !== 'backupsAtRisk')
       .flatMap((alarm) => narrowAdvisory(model, alarm, id) ?? [])
-      .map((alarm) => this.#alarms.row(alarm));
+      .map((alarm) => this.#alarms.row({ alarm, effects: [] }));
     return rows.length === 0 ? [] : [section('attention', messages.advisories(), table(rows, false))];
   }
 
@@ -101,7 +101,7 @@ export class ProblemList implements Disposable {
     const ownNotices =
       notices?.filter((notice) => notice.tone !== 'neutral' && !repeatsAlarm(model, notice)) ?? [];
     // Only the rows that are shown are built, because a large fleet has hundreds.
-    const rows = groups.map((group) => () => causeRow(this.#alarms, group));
+    const rows = groups.map((group) => () => this.#alarms.row(group));
     const insertNotices = (isFailure: boolean, index: number) =>
       rows.splice(
         index,

@@ -12,5 +12,4 @@ export const problemListMessages = defineMessages('problemList', {
   showDismissed: 'Show Silenced ({count})',
   showFewer: 'Show Fewer',
   notice: 'Notice',
-  related: 'Related: {problems}',
 });

@@ -23,9 +23,12 @@ describe('a single node', () => {
 
   it('has no Cluster column in its alarms', () => {
     const { model } = site.aggregator.alarms;
-    const { columns, rows } = new AlarmList({ model } as PageServices).build(model.alarms.all(), {
-      isCompact: false,
-    });
+    const { columns, rows } = new AlarmList({ model } as PageServices, () => undefined).build(
+      model.alarms.all(),
+      {
+        isCompact: false,
+      },
+    );
     assert.ok(!columns.includes(alarmColumns.cluster));
     assert.equal(rows[0]?.cells.length, columns.length);
   });
