@@ -103,7 +103,9 @@ export class AlarmList {
         : subject !== null && headline.startsWith(subject)
           ? [object, headline.slice(subject.length)]
           : [headline];
-    const reason = cause === null ? (alarm.advisory?.detail ?? provenCause(alarm.evidence)) : alarm.impact;
+    // A cause that names the guest already says that it is down.
+    const impact = alarm.evidence?.subjects[0]?.vmid === null ? alarm.impact : null;
+    const reason = cause === null ? (alarm.advisory?.detail ?? provenCause(alarm.evidence)) : impact;
     const detail = reason === null ? [] : ['. ', { muted: plainText(reason, 300) }];
     const { fix, others, menu } = arrangeButtons(model, alarm);
     const expander = this.#expanded.expander(id, title, () => [

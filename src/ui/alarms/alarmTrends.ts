@@ -115,10 +115,7 @@ function toChart(label: string, points: readonly Point[], clockOffsetMs: number)
   const ratios = points.map(({ used, total }) => (used === null || !total ? null : used / total));
   const known = ratios.filter((ratio) => ratio !== null);
   if (known.length < minPoints) return null;
-  const value = messages.trendValues({
-    first: formatPercent(known[0] ?? 0),
-    peak: formatPercent(Math.max(...known)),
-  });
+  const value = messages.trendPeak({ percent: formatPercent(Math.max(...known)) });
   const chart = {
     kind: 'chart',
     timesSeconds: points.map(({ timeSeconds }) => timeSeconds + clockOffsetMs / 1000),

@@ -86,7 +86,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
     'This alarm was not found among the active and recent alarms of the clusters that you can see.',
   memoryTrend: 'Memory of {node}',
   spaceTrend: 'Used space of {storage}',
-  trendValues: 'From {first} up to {peak}',
+  trendPeak: 'Peak: {percent}',
   effects: 'Alarms that it causes',
   more: 'More',
   related: 'Related: {problems}',
