@@ -117,6 +117,7 @@ export class FakeFleet {
         hasLeftBackupTarget: () => false,
         hasLostGuest: () => false,
         hasBootedSince: () => false,
+        isOnlyIsolated: () => false,
         hasRestartedSince: () => false,
         hasCluster: (key) => key !== this.removedCluster,
         clusters: () => clusters,

@@ -24,6 +24,8 @@ export interface AlarmView {
   hasBootedSince(cluster: string, epochMs: number, minNodes: number): boolean;
   /** Whether a restart without a shutdown was detected since a time, for the node with this display name. */
   hasRestartedSince(cluster: string, node: string, epochMs: number): boolean;
+  /** Whether an alarm is about nodes that have left their cluster, but still respond. */
+  isOnlyIsolated(alarm: FleetAlarm): boolean;
   /** Returns the poll interval of the clusters. */
   pollIntervalMs(): number;
   /** Whether an alarm must wait, because this process has only just woken up or regained contact. */

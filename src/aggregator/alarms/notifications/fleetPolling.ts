@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { isNoResponse, mayBeWrongServer } from '../../../contract/model/networkFailure.ts';
 import { alarmKind, isAlarmKind } from '../../../domain/alarms/alarmKinds.ts';
 import { backupTargetOf } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { isIsolated } from '../../../domain/states/nodeStates.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
 import type { AlarmEngine } from '../engine/alarmEngine.ts';
@@ -58,6 +59,13 @@ export function createFleetPolling(
         ?.clusters[0]?.checks?.restartsAfterOutage?.some(
           ({ node, detectedMs }) => nameText(node) === name && detectedMs >= epochMs,
         ) === true,
+    isOnlyIsolated({ kind, cluster, subject }) {
+      if (kind !== 'nodeLost' && kind !== 'partitioned') return false;
+      const missing = (collector.records(cluster ?? '')?.nodes ?? []).filter(
+        ({ name, online }) => online === false && (kind === 'partitioned' || nameText(name) === subject),
+      );
+      return missing.every(isIsolated) && (missing.length > 0 || kind === 'partitioned');
+    },
     isCutOff(key) {
       const code = collector.records(key)?.clusters[0]?.freshness.error?.code;
       return code !== undefined && (isNoResponse(code) || mayBeWrongServer(code));

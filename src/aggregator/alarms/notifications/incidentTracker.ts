@@ -56,6 +56,8 @@ const reminderSettleMs = 2_000;
  * collector time to detect whether quorum was lost instead.
  */
 const partitionSettleMs = 6_000;
+/** A restart of Corosync, as in an update, takes a node out for about ten seconds. Its watchdog allows 60. */
+const rejoinMs = 20_000;
 /** How long to delay a message until its cluster has fully loaded, because a sent message cannot be corrected. */
 const maxLoadWaitMs = 10_000;
 /** How long the alarm rules and the list of clusters take to load their state from a store that has returned. */
@@ -366,6 +368,8 @@ export class IncidentTracker {
     if (isHostFlap || this.#outages.isFlap(alarm)) return { reason: 'flapping' };
     const cause = this.#outages.findCause(alarm, sinceMs, nowMs);
     if (cause !== undefined) return { reason: 'partOfOther', cause };
+    if (state === 'started' && this.#view.isOnlyIsolated(alarm) && Math.max(observedMs, ageMs) < rejoinMs)
+      return { reason: 'settling' };
     if (this.#outages.isUnconfirmedPartition(alarm))
       return unless(observedMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs());
     if (isGrouping && isInterimStep(alarm)) return unless(Math.max(observedMs, ageMs) >= interimStepMs);

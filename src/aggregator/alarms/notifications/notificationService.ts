@@ -34,6 +34,7 @@ export interface FleetPolling
       | 'hasBootedSince'
       | 'hasRestartedSince'
       | 'hasLostGuest'
+      | 'isOnlyIsolated'
       | 'hasLeftBackupTarget'
       | 'pollIntervalMs'
     >,
@@ -95,6 +96,7 @@ export class NotificationService {
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasRestartedSince: (...args) => polling.hasRestartedSince(...args),
+      isOnlyIsolated: (alarm) => polling.isOnlyIsolated(alarm),
       hasLostGuest: (alarm) => polling.hasLostGuest(alarm),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),

@@ -29,7 +29,7 @@ export const haKinds = {
     name: 'Cluster partitioned',
     shortLabel: 'Partitioned',
     description:
-      'Some nodes respond with quorum and others without. If no node is offline, channels receive it after two poll intervals plus 6s.',
+      'Some nodes respond with quorum and others without. While all nodes respond, channels receive it after 20s.',
     severities: ['critical'],
     remedy: remedy.command('Repair the network between the nodes.', 'corosync-cfgtool -s'),
     area: 'ha',

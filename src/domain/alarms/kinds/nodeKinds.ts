@@ -21,7 +21,7 @@ export const nodeKinds = {
     name: 'Node offline',
     shortLabel: '{count} {count:node|nodes} offline',
     description:
-      'A node has failed, is isolated, or has not returned from a planned outage. It starts as a warning if the node was powered off in maintenance mode with non-HA guests running.',
+      'A node has failed, is isolated, or has not returned from a planned outage. It starts as a warning if the node was powered off in maintenance mode with non-HA guests running. Channels receive it after 20s if the node still responds.',
     severities: ['warning', 'critical'],
     remedy: remedy.step("Check the node's power and network. The row offers to wake the node."),
     area: 'nodes',

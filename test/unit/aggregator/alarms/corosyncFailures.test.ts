@@ -32,6 +32,17 @@ describe('a failure of Corosync', () => {
       assert.deepEqual(cluster.takeSent(), [`resolved ${kind}`, `started ${kind}`]);
     });
 
+    for (const ha of [0, 3])
+      it(`sends nothing for a restart, with ${ha} HA guests and the address of ${addressing}`, async () => {
+        const cluster = await start({ addressing, ha });
+        cluster.takeSent();
+        breakNode(cluster, 1, 'corosyncStopped');
+        await cluster.run(10_000);
+        repairNode(cluster, 1);
+        await cluster.run(3 * 60_000);
+        assert.deepEqual(cluster.takeSent(), []);
+      });
+
     it(`is followed by another message if the node then dies, with the address of ${addressing}`, async () => {
       const cluster = await start({ addressing });
       breakNode(cluster, 1, 'corosyncLink');

@@ -90,9 +90,7 @@ describe('changes of membership', () => {
     cluster.faults.set({ kind: 'slow', path: '/cluster/ha/status/current', delayMs: 14_000 });
     isolate(true);
     await cluster.clock.advance(13_000);
-    isolate(false);
-    await cluster.run(15_000);
-    assert.ok(cluster.takeSent().includes('started nodeLost'));
+    assert.equal(cluster.alarms('nodeLost').length, 1);
   });
 
   for (const isRecorded of [false, true])
