@@ -30,12 +30,13 @@ export function styleOf(stream: NodeJS.WriteStream): TerminalStyle {
   return { columns: Math.max(minColumns, stream.columns || 80), hasColors: stream.hasColors?.() === true };
 }
 
-function paint({ hasColors }: TerminalStyle, format: Format, text: string): string {
+/** Colors a text, if the terminal has colors and `NO_COLOR` is not set. */
+export function paint({ hasColors }: TerminalStyle, format: Format, text: string): string {
   return hasColors ? styleText(format, text, { validateStream: false }) : text;
 }
 
 /** Wraps a text below its first line, which starts with `prefix`. */
-function hang(prefix: string, text: string, { columns }: TerminalStyle): string[] {
+export function hang(prefix: string, text: string, { columns }: TerminalStyle): string[] {
   return wrapWords(plainText(text, Number.POSITIVE_INFINITY), columns - prefix.length - 1).map(
     (line, index) => `${index === 0 ? prefix : ' '.repeat(prefix.length)}${line}`,
   );

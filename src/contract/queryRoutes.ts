@@ -28,6 +28,7 @@ export const queryRoutes = {
         .optional()
         .describe('A query in the syntax of the search, such as `is:down tag:web` or an IP or MAC address.'),
       addresses: z.enum(['true', 'false']).optional().describe('Adds the IP addresses of each guest.'),
+      usage: z.enum(['true', 'false']).optional().describe('Adds the CPU and memory use of each guest.'),
       order: z
         .enum(['vmid', 'problems'])
         .optional()

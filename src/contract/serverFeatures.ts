@@ -17,6 +17,8 @@ const firstReleases = {
   unknownOwner: '0.9.0',
   /** `delete_copy` in the options of a test restore. */
   deleteTestCopy: '0.9.0',
+  /** `usage` in the search for guests. */
+  guestUsage: '0.9.0',
 } as const;
 
 export type ServerFeature = keyof typeof firstReleases;

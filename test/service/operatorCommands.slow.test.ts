@@ -324,6 +324,7 @@ describe('proxbox', function () {
     Object.assign(process.stdout, { isTTY: true, columns: 80 });
     try {
       for (const line of [
+        'status',
         'alarms',
         'clusters',
         'guests',
@@ -341,8 +342,10 @@ describe('proxbox', function () {
           line,
         );
       }
-      const [id] = /\b[0-9a-f]{8}$/m.exec((await cli('alarms')).stdout) ?? [];
+      const [id] = /\b[0-9a-f]{8}(?=\)$)/m.exec((await cli('alarms')).stdout) ?? [];
       await exits(ok, `acknowledge ${id}`);
+      assert.match((await cli('alarms')).stdout, /^ +proxbox backup --cluster/m);
+      assert.match((await cli('guests web-1 --cluster lab')).stdout, /\d+%.*iB/s);
     } finally {
       Object.assign(process.stdout, terminal);
     }

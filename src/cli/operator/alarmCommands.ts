@@ -22,13 +22,15 @@ import { manualPath } from '../manualPath.ts';
 import { readAlarmList, readAlarms } from '../readAlarms.ts';
 import type { ServerConnection } from '../serverConnection.ts';
 import { isDataPendingAlarm } from '../status/fleetStatus.ts';
+import { writeStyled } from '../terminalPreview.ts';
 import { logsMessages } from './logsMessages.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
-import { printResult, reportGaps } from './output.ts';
+import { printResult, printsForPerson, reportGaps } from './output.ts';
 import { printRemedies, showsRemedies } from './remedyNotes.ts';
-import { tableLines, terminalWidth } from './table.ts';
+import { tableLines } from './table.ts';
 import { clusterOfNodes, resolveGuest } from './targets.ts';
+import { alarmListLines, type ListedAlarm } from './terminalAlarms.ts';
 
 /** The commands that list, acknowledge and silence alarms. */
 
@@ -56,7 +58,7 @@ export function readCurrentAlarms(server: ServerConnection, cluster: string | un
   return readAlarms(server, timeoutMs, cluster);
 }
 
-/** Returns the table of alarms. */
+/** Returns the table of alarms for a pipe. */
 export function alarmLines(alarms: readonly FleetAlarm[]): string[] {
   return tableLines(
     messages.alarmColumns(),
@@ -66,9 +68,25 @@ export function alarmLines(alarms: readonly FleetAlarm[]): string[] {
       formatDuration(Math.max(0, systemClock.now() - alarm.sinceMs)),
       alarm.summary,
       alarm.acknowledgement?.by ?? null,
-      terminalWidth() === null ? alarm.id : shortAlarmId(alarm.id),
+      alarm.id,
     ]),
   );
+}
+
+/** Returns the alarms that a terminal lists. As on the pages, they include the advisories that are not implied. */
+export async function readForPerson(
+  server: ServerConnection,
+  cluster: string | undefined,
+  current: readonly FleetAlarm[],
+): Promise<ListedAlarm[]> {
+  const all = await readWithAdvisories(server, cluster);
+  // An advisory says the same as this released kind.
+  const isRepeated = ({ kind, cluster: own }: FleetAlarm): boolean =>
+    kind === 'noFailureTolerance' &&
+    all.some((other) => other.kind === 'failureTolerance' && other.cluster === own);
+  return (all.length === 0 ? current : all)
+    .filter((alarm) => alarm.advisory?.isImplied !== true && !isRepeated(alarm))
+    .map((alarm) => ({ ...alarm, shortId: shortAlarmId(alarm.id) }));
 }
 
 /** Returns why a list of alarms may be incomplete. */
@@ -95,15 +113,22 @@ export const alarmsCommand = defineCommand<{
     const alarms = all.filter(({ severity }) => isAtLeast(severity, minSeverity));
     const summary = await server.call(queryRoutes.summary, { query: { cluster } });
     const clusters = summary.clusters.map((row) => dataStatusSchema.parse(row));
-    printResult(options, { alarms, clusters, notChecked }, () => alarmLines(alarms));
-    printRemedies(
-      options,
-      alarms.map(({ summary: text, remedies, severity, nextStep }) => ({
-        text,
-        remedies,
-        nextStep: severity === 'critical' ? nextStep : null,
-      })),
-    );
+    const shown = printsForPerson(options)
+      ? (await readForPerson(server, cluster, all)).filter(({ severity }) => isAtLeast(severity, minSeverity))
+      : null;
+    if (shown !== null)
+      writeStyled(process.stdout, (style) => alarmListLines(shown, systemClock.now(), style));
+    else {
+      printResult(options, { alarms, clusters, notChecked }, () => alarmLines(alarms));
+      printRemedies(
+        options,
+        alarms.map(({ summary: text, remedies, severity, nextStep }) => ({
+          text,
+          remedies,
+          nextStep: severity === 'critical' ? nextStep : null,
+        })),
+      );
+    }
     const explained = alarms.find(({ evidence }) => evidence !== undefined);
     if (showsRemedies(options) && explained !== undefined)
       printNotes(logsMessages.explainHint({ id: shortAlarmId(explained.id) }));
@@ -111,7 +136,7 @@ export const alarmsCommand = defineCommand<{
     if (showsRemedies(options)) printNotes(...[...pages].map((file) => messages.procedure({ file })));
     const gaps = notChecked?.map((gap) => `${gap.cluster}: ${gap.reason}`) ?? [];
     const code = reportGaps(clusters, ...alarmGaps(all), ...gaps);
-    if (code === exitCodes.ok && alarms.length === 0) printNotes(messages.noMatches());
+    if (code === exitCodes.ok && (shown ?? alarms).length === 0) printNotes(messages.noMatches());
     return code;
   },
 );

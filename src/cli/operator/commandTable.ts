@@ -5,6 +5,7 @@ import {
   operations,
 } from '../../contract/operate/operations.ts';
 import { rollingCliMessages } from '../rolling/rollingCliMessages.ts';
+import { guestCommandSummaries } from './helpMessages.ts';
 import { logsMessages } from './logsMessages.ts';
 import type { CommandEntry } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
@@ -95,5 +96,7 @@ function operationEntries(operation: OperationName): [string, CommandEntry][] {
   const { cli } = operations[operation];
   const load = async () => (await import('./operationCommand.ts')).operationCommand(operation);
   const name = cliCommandOf(operation);
-  return 'stepOf' in cli ? [] : [[name, { name, summary: cli.summary, load }]];
+  if ('stepOf' in cli) return [];
+  const summary = Object.entries(guestCommandSummaries).find(([key]) => key === name)?.[1].template;
+  return [[name, { name, summary: summary ?? cli.summary, load }]];
 }

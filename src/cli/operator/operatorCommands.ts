@@ -7,7 +7,6 @@ import { cliMessages } from '../cliMessages.ts';
 import {
   CommandError,
   createCommand,
-  helpSection,
   parseOptions,
   printNotes,
   UnknownAnswerError,
@@ -18,6 +17,7 @@ import { manualPath } from '../manualPath.ts';
 import { addServerOptions } from '../serverOptions.ts';
 import { operatorCommands } from './commandTable.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
+import { commandSections, frontPageLines } from './overviewHelp.ts';
 import { suggestion } from './suggestion.ts';
 
 /** The commands that accept a redundant `list`, as users of other tools expect. */
@@ -48,6 +48,7 @@ export async function runOperatorCommandLine(args: readonly string[]): Promise<n
   const name = args[position];
   try {
     if (name === undefined) return showHelp(args);
+    if (name === 'help' && args[position + 1] === 'all') return showHelp(['--help']);
     if (name === 'help') return await runOperatorCommandLine([...args.toSpliced(position, 1), '--help']);
     const entry = operatorCommands.get(name);
     if (entry === undefined)
@@ -70,15 +71,14 @@ export async function runOperatorCommandLine(args: readonly string[]): Promise<n
 }
 
 function showHelp(args: readonly string[]): number {
-  const summaries = Object.fromEntries([...operatorCommands].map(([name, { summary }]) => [name, summary]));
   const program = addServerOptions(createCommand('proxbox', messages.description()))
     .usage('COMMAND [options]')
     .version(productVersion, '--version')
     .addHelpText(
       'after',
-      `${helpSection(messages.commandsHeading(), summaries)}\n\n${messages.overviewExamples()}\n\n${messages.exitCodes()}\n\n${cliHelpMessages.manual({ file: manualPath() })}`,
+      `${commandSections()}\n\n${messages.overviewExamples()}\n\n${messages.exitCodes()}\n\n${cliHelpMessages.manual({ file: manualPath() })}`,
     );
   if (parseOptions(program, args) === null) return exitCodes.ok;
-  program.outputHelp({ error: true });
+  printNotes(...frontPageLines());
   return exitCodes.failed;
 }

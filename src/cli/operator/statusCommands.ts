@@ -1,14 +1,17 @@
+import { systemClock } from '../../base/clock.ts';
 import { identityRoutes } from '../../contract/intent/identity.ts';
 import { queryRoutes } from '../../contract/queryRoutes.ts';
 import { isListedAlarm } from '../../domain/alarms/alarmProminence.ts';
 import { printNotes } from '../commandLine.ts';
 import { exitCodes } from '../exitCodes.ts';
 import { describeUnwatched } from '../status/statusLines.ts';
-import { alarmGaps, alarmLines, readCurrentAlarms } from './alarmCommands.ts';
-import { clusterLines, summaryGaps } from './fleetCommands.ts';
+import { writeStyled } from '../terminalPreview.ts';
+import { alarmGaps, alarmLines, readCurrentAlarms, readForPerson } from './alarmCommands.ts';
+import { clusterLines, summaryGaps, terminalClusterLines } from './fleetCommands.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
-import { printResult, reportGaps } from './output.ts';
+import { printResult, printsForPerson, reportGaps } from './output.ts';
+import { alarmListLines } from './terminalAlarms.ts';
 
 /** The commands that say how the fleet is, and who the user is. */
 
@@ -18,10 +21,17 @@ export const statusCommand = defineCommand(withCluster, async (server, _args, op
     query: { cluster: options.cluster },
   });
   const listed = alarms.filter(isListedAlarm);
-  printResult(options, { clusters, unwatchedClusters, alarms }, () => [
-    ...clusterLines(clusters),
-    ...(listed.length === 0 ? [] : ['', ...alarmLines(listed)]),
-  ]);
+  if (printsForPerson(options)) {
+    const shown = (await readForPerson(server, options.cluster, alarms)).filter(isListedAlarm);
+    writeStyled(process.stdout, (style) => [
+      ...terminalClusterLines(clusters, style),
+      ...(shown.length === 0 ? [] : ['', ...alarmListLines(shown, systemClock.now(), style)]),
+    ]);
+  } else
+    printResult(options, { clusters, unwatchedClusters, alarms }, () => [
+      ...clusterLines(clusters),
+      ...(listed.length === 0 ? [] : ['', ...alarmLines(listed)]),
+    ]);
   printNotes(...describeUnwatched(unwatchedClusters));
   return reportGaps(clusters, ...summaryGaps(clusters), ...alarmGaps(alarms));
 });

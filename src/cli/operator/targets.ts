@@ -18,7 +18,7 @@ export async function readGuests(
   { call }: ServerConnection,
   q: string,
   cluster: string | undefined,
-  extras: { readonly addresses?: 'true' } = {},
+  extras: { readonly addresses?: 'true'; readonly usage?: 'true' } = {},
 ): Promise<GuestQueryResult> {
   const guests: GuestState[] = [];
   for (;;) {

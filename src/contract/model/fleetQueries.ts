@@ -37,6 +37,11 @@ export const guestStateSchema = guestSchema
       .describe(
         'On request, the IP addresses without prefix length, IPv4 first. `null` if they have not been read.',
       ),
+    usage: guestSchema
+      .pick({ cpuRatio: true, memoryBytes: true, maxMemoryBytes: true })
+      .optional()
+      .catch(undefined)
+      .describe('On request, what a running guest uses.'),
     storageServers: z
       .array(z.number())
       .optional()

@@ -29,6 +29,7 @@ export interface GuestQuery {
   /** Returns the IP and MAC addresses of a guest; `undefined` if they have not been read. */
   readonly addressesOf?: (entry: ClusterEntry, vmid: number) => readonly string[] | undefined;
   readonly listsAddresses?: boolean;
+  readonly listsUsage?: boolean;
 }
 
 const stateOrder = ['down', 'frozen', 'unknown'];
@@ -37,7 +38,7 @@ const stateOrder = ['down', 'frozen', 'unknown'];
 export function queryGuests(
   model: FleetModel,
   entries: readonly ClusterEntry[],
-  { terms, offset, limit, order, protectionOf, addressesOf, listsAddresses }: GuestQuery,
+  { terms, offset, limit, order, protectionOf, addressesOf, listsAddresses, listsUsage }: GuestQuery,
   nowMs: number,
 ): GuestQueryResult {
   const others = undecidedQueries(terms);
@@ -83,6 +84,7 @@ export function queryGuests(
     guests: matches.slice(offset, offset + limit).map((match) => ({
       ...toGuestState(model, match),
       ...(listsAddresses && { addresses: ipAddresses(addressesOf?.(match.entry, match.guest.vmid)) }),
+      ...(listsUsage && effectiveState(model, match.id) === 'running' && { usage: toUsage(match.guest) }),
     })),
     total: matches.length,
     ...(warnings.length > 0 && { warnings }),
@@ -160,6 +162,10 @@ export function knownNodeNames(model: FleetModel, { id }: ClusterEntry): string[
   const { node, guest } = model.index(id).ids;
   const members = [...node].flatMap((nodeId) => model.node(nodeId)?.name ?? []);
   return [...new Set([...members, ...[...guest].flatMap((guestId) => model.guest(guestId)?.node ?? [])])];
+}
+
+function toUsage({ cpuRatio, memoryBytes, maxMemoryBytes }: QueriedGuest['guest']): GuestState['usage'] {
+  return { cpuRatio, memoryBytes, maxMemoryBytes };
 }
 
 function toGuestState(model: FleetModel, { id, guest, protection }: QueriedGuest): GuestState {

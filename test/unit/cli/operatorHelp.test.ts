@@ -3,6 +3,7 @@ import { closestName } from '../../../src/base/closestName.ts';
 import { parseOptions } from '../../../src/cli/commandLine.ts';
 import { operatorCommands } from '../../../src/cli/operator/commandTable.ts';
 import { examples } from '../../../src/cli/operator/examples.ts';
+import { commandSections, frontPageLines } from '../../../src/cli/operator/overviewHelp.ts';
 import { guestTableLines, tableLines } from '../../../src/cli/operator/table.ts';
 import { expandRunId } from '../../../src/cli/runIds.ts';
 
@@ -14,6 +15,13 @@ describe('the help of proxbox', () => {
         const command = await entry.load();
         assert.notEqual(parseOptions(command.declare(entry), line.split(' ').filter(Boolean)), null, line);
       }
+  });
+
+  it('has a front page with under 20 commands, and lists every command once in its groups', () => {
+    const named = frontPageLines().flatMap((line) => /^ {2}\w+ +(.*)/.exec(line)?.[1]?.split(', ') ?? []);
+    assert.ok(named.length > 0 && named.length < 20 && named.every((name) => operatorCommands.has(name)));
+    const listed = [...commandSections().matchAll(/^ {2}([a-z-]+) {2}/gm)].map(([, name]) => name);
+    assert.deepEqual(listed.sort(), [...operatorCommands.keys()].sort());
   });
 
   it('suggests only a similar name', () => {

@@ -82,7 +82,16 @@ export function registerQueryRoutes(
     return queryGuests(
       alarms.model,
       entries,
-      { terms, offset, limit, order, protectionOf, addressesOf, listsAddresses },
+      {
+        terms,
+        offset,
+        limit,
+        order,
+        protectionOf,
+        addressesOf,
+        listsAddresses,
+        listsUsage: query.usage === 'true',
+      },
       clock.now(),
     );
   });
