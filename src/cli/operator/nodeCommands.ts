@@ -14,8 +14,8 @@ import {
   isShutDown,
   maxConcurrentMigrations,
   remainingGuestLines,
-  stoppedUserLines,
   undecidedSteps,
+  withStoppedUsers,
 } from '../../ui/operations/drainText.ts';
 import { nodeConfirmation } from '../../ui/operations/operationConfirmation.ts';
 import { returnLines } from '../../ui/operations/returnText.ts';
@@ -56,12 +56,13 @@ export const drainCommand = defineCommand<{
       options.acceptRisks ? undecidedSteps(plan).map(({ vmid }) => vmid) : [],
       options.stopUsers,
     );
-    const preview = drainPreview(plan, steps);
-    const lines = [...drainLines(plan), ...stoppedUserLines(plan, steps)];
+    const shown = withStoppedUsers(plan, steps);
+    const preview = drainPreview(shown, steps);
+    const lines = drainLines(shown);
     if (options.dryRun || steps.length === 0) {
       if (preview !== null && process.stdout.isTTY && !options.json)
         printPreview(process.stdout, preview, true);
-      else printResult(options, toWire(drainPlanSchema, plan), () => lines);
+      else printResult(options, toWire(drainPlanSchema, shown), () => lines);
       const isComplete = plan.steps.every(({ vmid }) => steps.some((step) => step.vmid === vmid));
       const freezesUsers = cutOffUsers(plan.steps, steps).some(({ vmid }) => !isShutDown(steps, vmid));
       return isComplete && !freezesUsers ? exitCodes.ok : exitCodes.blocked;

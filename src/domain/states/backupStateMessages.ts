@@ -20,7 +20,7 @@ export const backupStateMessages = defineMessages('backupState', {
   missed: 'Missed',
   missedExplanation: 'A scheduled run did not start.',
   missing: 'Backup missing',
-  missingExplanation: 'The job succeeded, but its backup is no longer on the storage.',
+  missingExplanation: 'The job succeeded, but the storage no longer lists its backup.',
   usable: 'Backup available',
   usableExplanation: 'A storage has a backup of this guest.',
   corrupt: 'Corrupt',
@@ -37,7 +37,7 @@ export const backupStateMessages = defineMessages('backupState', {
   notFound: 'Job succeeded, backup not found',
   notFoundShort: 'Not found',
   notFoundExplanation:
-    'A backup task succeeded, but no storage has a backup of this guest. The backup was removed, or written to a directory that is not a storage.',
+    'A backup task succeeded, but no storage has a backup of this guest. Its storage may not be mounted, or the backup was removed or written to a directory that is not a storage.',
   none: 'No backup found',
   noneExplanation: 'No backup of this guest was found on any storage.',
   awaitingFirst: 'Awaits first backup',

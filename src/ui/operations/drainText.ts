@@ -64,15 +64,8 @@ export function drainLines({
 export function drainPreview(plan: DrainPlan, chosen: readonly OperationStep[] = []): ChangePreview | null {
   const { ranked_findings: planned, steps } = plan;
   if (planned === undefined) return null;
-  const users = cutOffUsers(steps, chosen);
-  const stoppedUsers = users.filter(({ vmid }) => isShutDown(chosen, vmid));
-  const isStoppedUser = (vmid: number | undefined): boolean =>
-    stoppedUsers.some((user) => user.vmid === vmid);
   const findings = planned.flatMap((finding) => {
     const { subject } = finding;
-    if (isStoppedUser(subject?.vmid)) return [];
-    const own = steps.find(({ vmid }) => vmid === subject?.vmid)?.storage_users;
-    if (finding.code === usersFreezeCode && own?.every(({ vmid }) => isStoppedUser(vmid))) return [];
     const step = undecidedSteps(plan).find(({ vmid }) => vmid === subject?.vmid);
     const operation = step && chosen.find(({ vmid }) => vmid === step.vmid)?.operation;
     if (step === undefined || operation === undefined || finding.explanation !== (step.reason ?? undefined))
@@ -83,12 +76,8 @@ export function drainPreview(plan: DrainPlan, chosen: readonly OperationStep[] =
         : nodeImpactMessages.shutDownByChoice();
     return about(subject, sentenceFindings('outage', [text]));
   });
-  for (const user of stoppedUsers)
-    findings.push(
-      ...about(toGuestSubject(user), sentenceFindings('outage', [nodeImpactMessages.shutDownBeforeServer()])),
-    );
   const moves = steps.flatMap((step) =>
-    step.action === 'migrate' && !isStoppedUser(step.vmid)
+    step.action === 'migrate'
       ? nodeImpactMessages.guestToNode({ guest: formatGuestLabel(step), node: step.target ?? '' })
       : [],
   );
@@ -155,18 +144,36 @@ export function cutOffUsers(steps: readonly DrainStep[], chosen: readonly Operat
   return [...new Map(users.map((user) => [user.vmid, user])).values()];
 }
 
-/** Returns the line that names the users that a drain shuts down beyond its plan, if there are any. */
-export function stoppedUserLines(
-  { steps }: Pick<DrainPlan, 'steps'>,
-  chosen: readonly OperationStep[],
-): string[] {
-  const planned = drainSteps({ steps });
-  const users = cutOffUsers(steps, chosen).filter(
+/** Returns a plan that shows the shutdowns of users that were chosen beyond it, instead of their migrations and freezes. */
+export function withStoppedUsers(plan: DrainPlan, chosen: readonly OperationStep[]): DrainPlan {
+  const planned = drainSteps(plan);
+  const users = cutOffUsers(plan.steps, chosen).filter(
     ({ vmid }) => isShutDown(chosen, vmid) && !isShutDown(planned, vmid),
   );
-  return users.length === 0
-    ? []
-    : [nodeImpactMessages.usersStopFirst({ guests: users.map(formatGuestLabel).join(', ') })];
+  if (users.length === 0) return plan;
+  const isStopped = (vmid: number | undefined): boolean => users.some((user) => user.vmid === vmid);
+  const outdated = (plan.ranked_findings ?? []).filter(({ code, subject }) => {
+    const own = plan.steps.find(({ vmid }) => vmid === subject?.vmid)?.storage_users;
+    return (
+      isStopped(subject?.vmid) ||
+      (code === usersFreezeCode && own?.every(({ vmid }) => isShutDown(chosen, vmid)))
+    );
+  });
+  const reason = nodeImpactMessages.shutDownBeforeServer();
+  return {
+    ...plan,
+    steps: [
+      ...users.map(
+        ({ vmid, name, kind }): DrainStep => ({ vmid, name, kind, action: 'shutdown', target: null, reason }),
+      ),
+      ...plan.steps.filter(({ vmid }) => !isStopped(vmid)),
+    ],
+    warnings: plan.warnings.filter((text) => !outdated.some(({ explanation }) => explanation === text)),
+    ranked_findings: plan.ranked_findings && [
+      ...users.flatMap((user) => about(toGuestSubject(user), sentenceFindings('outage', [reason]))),
+      ...plan.ranked_findings.filter((finding) => !outdated.includes(finding)),
+    ],
+  };
 }
 
 /** Returns whether steps shut a guest down. */

@@ -51,7 +51,6 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
     'The cluster will lose quorum ({votes} {votes:vote|votes} left, {needed} needed) and will not accept changes.',
   movesDespite: 'Will be moved despite a risk. {reason}',
   shutDownBeforeServer: 'Will be shut down before the guest that serves its storage.',
-  usersStopFirst: 'These guests will be shut down first, instead of freezing: {guests}.',
   shutDownByChoice: 'Will be shut down',
   selfFence: '{nodes} will self-fence.',
 });
