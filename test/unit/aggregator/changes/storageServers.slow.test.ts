@@ -180,6 +180,16 @@ describe('a guest that serves a storage', function () {
       assert.equal((await finishRun(site, read)).results[0]?.status, 'succeeded');
     }));
 
+  it('lets the check of a start pass for a user that follows it', () =>
+    withNas(async (site) => {
+      await operate(site, [100, server].map(shutdownOf));
+      site.storage('nas').isUnreachable = true;
+      await site.run(20_000);
+      const verdictOf = async (...vmids: number[]) =>
+        (await check(site, ...vmids.map((vmid) => ({ verb: 'start', vmid, options: {} })))).at(-1)?.verdict;
+      assert.deepEqual([await verdictOf(100), await verdictOf(server, 100)], ['refused', 'ready']);
+    }));
+
   const previewReboot = (site: Site, options = {}) =>
     site.request<RollingPreview>('POST', '/rolling-updates/preview', {
       cluster,

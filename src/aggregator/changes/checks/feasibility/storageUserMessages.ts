@@ -1,4 +1,4 @@
-import { defineFindings, outage } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, later, outage } from '../../../../contract/findingCatalog.ts';
 
 /** Texts about the guests that use a storage that another guest serves. */
 export const storageUserMessages = defineFindings('storageUsers', {
@@ -21,6 +21,11 @@ export const storageUserMessages = defineFindings('storageUsers', {
     'Downtime',
     'Will be shut down with the server of its storage',
     '{user} will be shut down before {guest}, which serves its storage, and started after it.',
+  ),
+  waitsForServer: later(
+    'Start',
+    'Will wait for its storage, and be checked then',
+    'An earlier step starts the guest that serves its storage. It will be checked and started once that storage is available.',
   ),
   servesStorage: 'It serves the storage of {count} running {count:guest|guests}.',
   stopUsersFirst: 'If you shut down {guest}, shut {count:that guest|those guests} down first (--stop-users).',

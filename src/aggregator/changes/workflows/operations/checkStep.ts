@@ -20,6 +20,7 @@ import { orNull } from '../../../../http/orNull.ts';
 import { readObject } from '../../../../pve/values.ts';
 import type { Previewer } from '../../checks/consequences/proposal.ts';
 import { effectStopWarnings } from '../../checks/feasibility/stopWarnings.ts';
+import { storageUserMessages } from '../../checks/feasibility/storageUserMessages.ts';
 import { effectUserWarnings } from '../../checks/feasibility/storageUsers.ts';
 import { toRiskFinding } from '../../checks/findings/outageRiskFindings.ts';
 import { guardEffects } from '../../checks/guards/guardEffects.ts';
@@ -43,7 +44,7 @@ import { noOpResult } from './operationResults.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
 import { hasRootCommand } from './rootCommand/pveshLine.ts';
 import { rootCommandMessages } from './rootCommand/rootCommandMessages.ts';
-import { stoppedVmidsOf } from './storageOrder.ts';
+import { followsServerStart, stoppedVmidsOf } from './storageOrder.ts';
 import type { Subject, SubjectRef } from './subject.ts';
 
 /** Checks the preconditions of operations against the live cluster. */
@@ -213,10 +214,26 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
   const results: StepCheck[] = [];
   const probe = new ClusterProbe(options.cluster.api);
   await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
-    const stopped = stoppedVmidsOf(steps.slice(0, index).map(toRequestStep));
-    results[index] = await toStepCheck(step, await checkStep(step, options), options, probe, stopped);
+    const earlier = steps.slice(0, index).map(toRequestStep);
+    const checked = await checkStep(step, options);
+    const lacksStorage = 'reason' in checked && checked.reason === 'storage_unavailable';
+    results[index] =
+      lacksStorage && (await followsServerStart([...earlier, toRequestStep(step)], probe))
+        ? waitingForServer(step.name, checked)
+        : await toStepCheck(step, checked, options, probe, stoppedVmidsOf(earlier));
   });
   return results;
+}
+
+function waitingForServer(name: OperationName, { rejectedSubject }: StepRejection): StepCheck {
+  const finding = storageUserMessages.waitsForServer.finding();
+  return {
+    verdict: 'ready',
+    reason: null,
+    message: finding.explanation,
+    notes: [finding.explanation],
+    ranked_findings: about(rejectedSubject ? subjectOf(name, rejectedSubject, undefined) : null, [finding]),
+  };
 }
 
 /**

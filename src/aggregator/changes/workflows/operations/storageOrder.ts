@@ -58,6 +58,17 @@ export async function readStorageOrder(
   return order;
 }
 
+/** Returns whether the last of these steps starts a guest, and an earlier one starts a server of its storages. */
+export async function followsServerStart(
+  steps: readonly OperationStep[],
+  probe: ClusterProbe,
+): Promise<boolean> {
+  const last = steps.at(-1);
+  if (last?.operation !== 'start' || last.vmid === undefined) return false;
+  const servers = serversOfUser(await probe.servedStorages(), last.vmid);
+  return steps.some(({ operation, vmid = 0 }) => operation === 'start' && servers.includes(vmid));
+}
+
 /** Waits while a storage of a guest is inactive, and the guest that serves it has only just started. */
 export async function waitForServedStorages(
   vmid: number,

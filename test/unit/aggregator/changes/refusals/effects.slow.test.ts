@@ -433,7 +433,8 @@ describe('every path to an effect', () => {
     );
     assert.deepEqual(
       operationNames.filter((name) => operations[name].effects !== noEffects && !tried.includes(name)),
-      [],
+      // They only interrupt a guest. `storageServers.slow.test.ts` has their warning.
+      ['reboot', 'reset'],
     );
   });
 
