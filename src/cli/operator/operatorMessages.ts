@@ -208,7 +208,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   healthWarning: 'Warning',
   healthPlanned: 'Planned outage',
   healthLoading: 'Checking',
-  healthUnknown: 'Unknown',
+  healthUnknown: 'Not checked',
   healthOk: 'OK',
   nodeColumns: 'CLUSTER,NODE,CPU,MEMORY,GUESTS,UPTIME,STATE',
   attentionColumns: 'CLUSTER,SEVERITY,PROBLEM',
