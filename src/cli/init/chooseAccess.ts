@@ -108,7 +108,7 @@ function describeLevel(level: AccessLevel): string {
 async function offerLogs(prompter: Prompter | null): Promise<boolean> {
   if (prompter === null) return false;
   printInfo(joinSentences(accessLevelMessages.logs(), accessLevelMessages.logsRisk()));
-  return askYesOrNo(prompter, initMessages.askLogs(), false);
+  return askYesOrNo(prompter, initMessages.askLogs(), true);
 }
 
 function toLevel(answer: string): AccessLevel {

@@ -53,7 +53,7 @@ export const initMessages = defineMessages('cliInit', {
 
   askUrl: 'Address of a Proxmox node:',
   askAccess: 'What may Proxbox do (watch, operate, full)? [{level}]:',
-  askLogs: 'Allow reading system logs? [y/N]',
+  askLogs: 'Allow reading system logs? [Y/n]',
   askWrites: 'To enable write access now, type {phrase}, or press Enter to stay read-only:',
   selfApprovalIntro:
     'Deletions, rollbacks and overwrites need the approval of a second person. With self-approval, you will see what will be lost, and confirm by typing its name.',
@@ -75,7 +75,7 @@ export const initMessages = defineMessages('cliInit', {
   passFingerprint: 'Then pass it as --fingerprint, or use --ca-file.',
   askTrust: 'Do the fingerprints match? [y/N]',
   askChannel: 'Notification channel ({types}) [none]:',
-  askAdvisories: 'Also send advisories, such as a storage that will be full in three days? [y/N]',
+  askAdvisories: 'Also send advisories, such as a storage that will be full in three days? [Y/n]',
   askChannelUrl: 'Channel URL (hidden):',
   askBotToken: 'Bot token (hidden):',
   askApplicationToken: 'Application token (hidden):',

@@ -66,7 +66,7 @@ export async function setUpChannel(
   return withAdvisories(
     channel,
     options.advisories ??
-      (isInteractive && (await askYesOrNo(prompter, initMessages.askAdvisories(), false))),
+      (isInteractive && (await askYesOrNo(prompter, initMessages.askAdvisories(), true))),
   );
 }
 

@@ -42,7 +42,7 @@ export const guestStateMessages = defineMessages('guestState', {
   startFailedNextStep: 'Fix the cause of the failed start, then start the guest.',
   failedToStart: 'Failed to start',
   failedToStartNextStep: 'Fix the cause and start the guest, or acknowledge the alarm to leave it stopped.',
-  notStartedAtBoot: 'Not started at boot',
+  notStartedAtBoot: 'Not running, but should be',
   notStartedAtBootExplanation:
     'The guest is set to start at boot but is not running. No stop task has been recorded since its node booted.',
   notStartedAtBootNextStep: "Check the guest's recent tasks, then start it.",

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import * as vscode from 'vscode';
+import { joinSentences } from '../../base/text.ts';
 import { accessLevelMessages } from '../../contract/config/accessLevelMessages.ts';
 import { type AccessChoice, type AccessLevel, accessLevels } from '../../contract/config/accessLevels.ts';
 import { dedicatedTokenId, setupBlock } from '../../contract/config/pveumCommands.ts';
@@ -202,13 +203,13 @@ export const tokenSourceStep: Step = async (draft, position) => {
       {
         label: `$(copy) ${connectionSetupMessages.copyTokenCommands()}`,
         description: tokenId,
-        detail: accessLevelMessages[`${level}Risk`](),
-        value: { level, readsLogs: false },
+        detail: joinSentences(accessLevelMessages.logs(), accessLevelMessages[`${level}Risk`]()),
+        value: { level, readsLogs: true },
       },
       {
-        label: `$(copy) ${connectionSetupMessages.copyTokenCommandsWithLogs()}`,
-        detail: accessLevelMessages.logs(),
-        value: { level, readsLogs: true },
+        label: `$(copy) ${connectionSetupMessages.copyTokenCommandsWithoutLogs()}`,
+        detail: accessLevelMessages[`${level}Risk`](),
+        value: { level, readsLogs: false },
       },
       { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: null },
     ],

@@ -107,7 +107,7 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   joinAggregator: 'Connect to an aggregator',
   selectTokenSource: 'Proxbox needs a Proxmox API token',
   copyTokenCommands: 'Copy the commands that create a token',
-  copyTokenCommandsWithLogs: 'Copy them, and also allow reading system logs',
+  copyTokenCommandsWithoutLogs: 'Copy them without access to system logs',
   withLogs: 'and read system logs',
   useExistingToken: 'Use an existing token',
   pasteOutputPrompt:

@@ -117,8 +117,8 @@ async function addChannel(host: Host, target: ChannelTarget, type: ChannelType):
   if (tested === undefined) return;
   const choice = await host.pick(
     [
-      { label: messages.onlyAlarms(), isOn: false },
       { label: messages.alarmsAndAdvisories(), detail: messages.advisoriesDetail(), isOn: true },
+      { label: messages.onlyAlarms(), isOn: false },
     ],
     { title: messages.title(), placeHolder: messages.selectContent() },
   );
