@@ -15,8 +15,12 @@ export function meter(ratio: number, tone: Tone = 'busy'): TemplateResult {
 /**
  * Renders one square per object. Each tone has its own shape and fill, so tones are distinguishable without color.
  */
-export function statusMarkers(list: readonly StatusMarker[], label: string, isStrip = false): TemplateResult {
-  return html`<span class=${isStrip ? 'day-strip' : 'squares'} role="img" aria-label=${label}>${list.map(
+export function statusMarkers(
+  list: readonly StatusMarker[],
+  label: string,
+  { isStrip = false, isLarge = false }: { readonly isStrip?: boolean; readonly isLarge?: boolean } = {},
+): TemplateResult {
+  return html`<span class=${isStrip ? 'day-strip' : isLarge ? 'squares large' : 'squares'} role="img" aria-label=${label}>${list.map(
     ({ tone, hint, action }) =>
       html`<span class="${isStrip ? 'day' : 'square'} tone-${tone}" title=${hint} @click=${() => action !== undefined && sendAction(action)}></span>`,
   )}</span>`;

@@ -44,7 +44,7 @@ function renderSpan(span: Span): RenderedSpan {
   if ('icon' in span)
     return html`<span class="state" role="img" aria-label=${span.label} title=${span.label}>${toneIcon(span.icon, span.tone)}</span>`;
   if ('meter' in span) return meter(span.meter, span.tone);
-  if ('statusMarkers' in span) return statusMarkers(span.statusMarkers, span.label, span.isStrip);
+  if ('statusMarkers' in span) return statusMarkers(span.statusMarkers, span.label, span);
   if ('ageSinceMs' in span) return age(span.ageSinceMs);
   if ('sinceMs' in span) return stopwatch(span.sinceMs);
   if ('milestones' in span) return deadlineTimer(span.milestones, span.subject);

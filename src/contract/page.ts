@@ -47,7 +47,12 @@ export type Span =
   /** A usage bar from 0 to 1. The line must also state the value. */
   | { readonly meter: number; readonly tone?: Tone }
   /** One small status marker per object. `label` summarizes them for screen readers. A strip has one bar per period. */
-  | { readonly statusMarkers: readonly StatusMarker[]; readonly label: string; readonly isStrip?: boolean }
+  | {
+      readonly statusMarkers: readonly StatusMarker[];
+      readonly label: string;
+      readonly isStrip?: boolean;
+      readonly isLarge?: boolean;
+    }
   /** A live elapsed time in its largest unit, such as "14m". */
   | { readonly ageSinceMs: number }
   /** A live elapsed time. */

@@ -350,6 +350,8 @@ export interface TableModel {
   readonly notice: string | null;
   /** The number of rows still to come, because a long table is sent in parts. Omitted if it is complete. */
   readonly pendingRows?: number;
+  /** Shows only the title until the user expands the table. */
+  readonly isCollapsed?: boolean;
   /** The initial sort column, descending. By default the most severe rows come first. */
   readonly sortedBy?: string;
   /** Sorts by `sortedBy` in ascending order instead. */

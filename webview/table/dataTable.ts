@@ -42,6 +42,7 @@ export class DataTable {
   #rows = new Map<string, TableRow>();
   #order: readonly string[] = [];
   #ordered: OrderedRows = orderedRows([], this.#rows);
+  #isExpanded = false;
   #outOfOrderCount = 0;
   readonly #deleted = new Set<string>();
   /** Rows that have left the table's scope. They stay until the user leaves the table. */
@@ -60,6 +61,10 @@ export class DataTable {
   readonly #frameActions: FrameActions = {
     setLayout: (change) => this.#setLayout(change),
     sortBy: (column) => this.#sortBy(column),
+    setExpanded: (isExpanded) => {
+      this.#isExpanded = isExpanded;
+      this.draw();
+    },
     applyOrder: () => this.#applyAndDraw(),
   };
   readonly #rowActions: RowActions = {
@@ -153,6 +158,7 @@ export class DataTable {
       layout: this.#layout,
       virtual,
       outOfOrderCount: this.#outOfOrderCount,
+      isExpanded: this.#isExpanded,
     };
     render(tableFrame(model, frameState, this.#frameActions), this.#root);
     this.#drawBody(false);

@@ -19,6 +19,8 @@ export interface FrameState {
   readonly virtual: boolean;
   /** Number of rows that are out of order because sorting is paused while the user is in the table. */
   readonly outOfOrderCount: number;
+  /** Whether the user has expanded a table that starts collapsed. */
+  readonly isExpanded: boolean;
 }
 
 export interface FrameActions {
@@ -26,10 +28,20 @@ export interface FrameActions {
   readonly setLayout: (change: Partial<TableLayout>) => void;
   readonly sortBy: (column: string) => void;
   readonly applyOrder: () => void;
+  readonly setExpanded: (isExpanded: boolean) => void;
 }
 
 /** Renders the table with an empty `tbody` for its rows. */
 export function tableFrame(model: TableModel, frameState: FrameState, actions: FrameActions): TemplateResult {
+  if (model.isCollapsed !== true) return tableContent(model, frameState, actions);
+  const onToggle = ({ target }: Event): void =>
+    actions.setExpanded(target instanceof HTMLDetailsElement && target.open);
+  return html`<details .open=${frameState.isExpanded} @toggle=${onToggle}><summary><h2 id=${`${model.id}-title`}>${model.title}</h2></summary>${
+    frameState.isExpanded ? tableContent(model, frameState, actions) : nothing
+  }</details>`;
+}
+
+function tableContent(model: TableModel, frameState: FrameState, actions: FrameActions): TemplateResult {
   const { rowCount, ordered, items, layout, virtual, outOfOrderCount } = frameState;
   const { pendingRows = 0 } = model;
   const { problems } = ordered;
@@ -39,7 +51,7 @@ export function tableFrame(model: TableModel, frameState: FrameState, actions: F
   // A short table shows a control only if it is still active from when the table was longer.
   const isLong = rowCount + pendingRows > shortTableRows;
   return html`<div class="table-head">
-      <h2 id=${`${model.id}-title`}>${model.title} ${total === 0 ? nothing : html`<span class="count">${visibleCount === total ? total : webviewMessages.rowCount({ shown: visibleCount, total })}</span>`}</h2>
+      ${model.isCollapsed === true ? nothing : html`<h2 id=${`${model.id}-title`}>${model.title} ${total === 0 ? nothing : html`<span class="count">${visibleCount === total ? total : webviewMessages.rowCount({ shown: visibleCount, total })}</span>`}</h2>`}
       ${
         problems > 0 && total > problems && (isLong || layout.problems === true)
           ? html`<div class="tabs" role="group" aria-label=${webviewMessages.rowsToShow()}>

@@ -2,6 +2,7 @@ import { plainText } from '../../base/text.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
+import { alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
 import { withDiagnosis } from './diagnosis.ts';
@@ -21,6 +22,7 @@ import { haStackAlarms, unhealthyNodeAlarms } from './rules/haStackAlarms.ts';
 import { lostGuestAlarms } from './rules/lostGuestAlarms.ts';
 import { lostMountAlarms } from './rules/lostMountAlarms.ts';
 import { missingDataAlarms } from './rules/missingDataAlarms.ts';
+import { nodeAlarmMessages } from './rules/nodeAlarmMessages.ts';
 import { flappingAlarms, nodeAlarms } from './rules/nodeAlarms.ts';
 import { plannedOutageAlarms } from './rules/plannedOutageAlarms.ts';
 import { quorumAlarms, voteAlarms } from './rules/quorumAlarms.ts';
@@ -100,7 +102,27 @@ export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: num
   const causes = alarms.filter(
     ({ kind, recordId }) => kind !== 'guestDiskFull' || !isLimitedByPool(source, clusterId, recordId),
   );
-  return [...dropRedundantToleranceAlarm(source, clusterId, causes), ...evaluationAlarms(source, entry)];
+  return [
+    ...dropRedundantToleranceAlarm(source, clusterId, withGuestsDownElsewhere(causes)),
+    ...evaluationAlarms(source, entry),
+  ];
+}
+
+/** Replaces the impact "no guests down" of a node's alarm while guests are down elsewhere in the cluster. */
+function withGuestsDownElsewhere(alarms: Alarm[]): Alarm[] {
+  const isHarmless = ({ impactMessage }: Alarm): boolean =>
+    impactMessage?.code === nodeAlarmMessages.noGuestsDown.code;
+  if (!alarms.some(isHarmless)) return alarms;
+  const guests = alarms.flatMap(({ kind, guests }) => (alarmKind(kind).hasGuestsDown === true ? guests : []));
+  if (guests.length === 0) return alarms;
+  const count = new Set(guests.filter(({ isStatusUnknown }) => !isStatusUnknown).map(({ id }) => id)).size;
+  const impactMessage =
+    count === 0
+      ? nodeAlarmMessages.otherGuestsUnknown.message()
+      : nodeAlarmMessages.guestsDownElsewhere.message({ count });
+  return alarms.map((alarm) =>
+    isHarmless(alarm) ? { ...alarm, impact: impactMessage.text, impactMessage } : alarm,
+  );
 }
 
 /** Drops the `noFailureTolerance` alarm if Ceph is its cause and a Ceph alarm already reports the same risk. */

@@ -18,7 +18,7 @@ import { hasSameIndexedFields, isRenamedGuest } from '../model/indexedFields.ts'
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
 import { prepareForOneTurn } from '../model/preparation.ts';
-import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
+import type { FailoverTarget, RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
 import type { StoreChange } from '../store/fleetStore.ts';
@@ -142,6 +142,17 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     change.changed.add(clusterId);
     this.indexer.reevaluate(affected, change);
     this.#events.publish(change);
+  }
+
+  /** Returns the predicted outcome of each HA resource if its node fails, by sid. The map is replaced on change. */
+  failoverTargets(clusterId: string): ReadonlyMap<string, FailoverTarget> | undefined {
+    return this.staleReason(clusterId) === null ? this.results.failoverTargets(clusterId) : undefined;
+  }
+
+  /** Stores the result of {@link failoverTargets}. */
+  setFailoverTargets(clusterId: string, targets: ReadonlyMap<string, FailoverTarget>): void {
+    if (this.clusterEntry(clusterId) === undefined) return;
+    if (this.results.setFailoverTargets(clusterId, targets)) this.#publishChanged([clusterId]);
   }
 
   /** Declares that the failure tolerance is computed for this model, so a missing result is pending. */

@@ -1,10 +1,11 @@
+import { deepEqual } from '../../base/deepEqual.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
 import { type FailureTolerance, withUnknownBadge } from '../states/failureTolerance.ts';
 import { lastKnownState } from '../states/states.ts';
 import type { NetBoxStatus } from './netboxStatus.ts';
-import type { RecoveryPrediction } from './recoveryPrediction.ts';
+import type { FailoverTarget, RecoveryPrediction } from './recoveryPrediction.ts';
 import type { WritePermissions } from './writePermissions.ts';
 
 /**
@@ -19,6 +20,7 @@ export class BackgroundResults {
   >();
   readonly #drains = new Map<string, DrainProgress>();
   readonly #recoveryPredictions = new Map<string, RecoveryPrediction>();
+  readonly #failoverTargets = new Map<string, ReadonlyMap<string, FailoverTarget>>();
   readonly #netbox = new Map<string, NetBoxStatus>();
   readonly #permissions = new Map<string, WritePermissions>();
 
@@ -72,6 +74,23 @@ export class BackgroundResults {
     if (serialize(this.#recoveryPredictions.get(clusterId)) === serialize(newPrediction)) return false;
     if (newPrediction === null) this.#recoveryPredictions.delete(clusterId);
     else this.#recoveryPredictions.set(clusterId, newPrediction);
+    return true;
+  }
+
+  /** Returns the predicted outcome of each HA resource if its node fails, by sid. */
+  failoverTargets(clusterId: string): ReadonlyMap<string, FailoverTarget> | undefined {
+    return this.#failoverTargets.get(clusterId);
+  }
+
+  /** Stores the failover targets of a cluster, and returns whether they changed. */
+  setFailoverTargets(clusterId: string, targets: ReadonlyMap<string, FailoverTarget>): boolean {
+    const before = this.#failoverTargets.get(clusterId) ?? new Map<string, FailoverTarget>();
+    if (
+      before.size === targets.size &&
+      [...targets].every(([sid, target]) => deepEqual(before.get(sid), target))
+    )
+      return false;
+    this.#failoverTargets.set(clusterId, targets);
     return true;
   }
 
@@ -144,6 +163,7 @@ export class BackgroundResults {
     this.#findings.delete(id);
     this.#drains.delete(id);
     this.#recoveryPredictions.delete(id);
+    this.#failoverTargets.delete(id);
     this.#netbox.delete(id);
     this.#permissions.delete(id);
   }

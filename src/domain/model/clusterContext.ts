@@ -102,3 +102,10 @@ export function contextSignature(context: ClusterContext): string {
     ...sectionNames.filter((name) => context.cluster.sections[name].state === 'failed'),
   ].join('\n');
 }
+
+/** Whether the votes of a cluster are from a current report. */
+export function hasCurrentQuorum({ cluster, staleReason, hasCurrentQuorumFailure }: ClusterContext): boolean {
+  // A loss of quorum stays current for a while after its last node has stopped responding, but its votes do not.
+  const isResponding = cluster.sections.status.state !== 'failed';
+  return staleReason === null || (hasCurrentQuorumFailure && isResponding);
+}

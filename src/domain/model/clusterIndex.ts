@@ -103,6 +103,12 @@ export class ClusterIndex {
     return resources.filter((fields) => fields?.blocksDrain === true).length;
   }
 
+  /** Counts the guests that powering off a node would stop: all that are not known to be stopped. */
+  activeGuestCountOn(node: string): number {
+    const guests = [...this.guestsOn(node)].map((id) => this.#fields.get(id));
+    return guests.filter((fields) => fields?.template === false && fields.status !== 'stopped').length;
+  }
+
   guestsOn(node: string): ReadonlySet<string> {
     return this.guestsIn('node', node);
   }

@@ -85,6 +85,7 @@ export interface NodeHealthContext extends LrmContext {
   readonly isLrmReported: boolean;
   readonly drain: DrainProgress | null;
   readonly unmanaged: number;
+  readonly runningGuests?: number;
   readonly isIntentionallyOff?: boolean;
   readonly shutdown?: ShutdownMode | null;
   /** Whether the node has just booted or rejoined its cluster. */

@@ -49,6 +49,7 @@ export function nodeHealth(
     // Counted only in maintenance mode, because an active node has many resources.
     pendingResources:
       isInMaintenance(node) === true ? model.index(clusterId).pendingResourcesOn(node.name) : null,
+    runningGuests: isInMaintenance(node) === true ? model.index(clusterId).activeGuestCountOn(node.name) : 0,
     isIntentionallyOff: isNodeIntentionallyOff(model, clusterId, node.name, outage),
     drain: model.drain(id) ?? null,
     shutdown: model.shutdownMode(clusterId, node.name),

@@ -7,3 +7,8 @@ export interface RecoveryPrediction {
   /** The resources that were on those nodes, by sid (`vm:101`). */
   readonly outcomes: ReadonlyMap<string, ResourceOutcome>;
 }
+
+/** The predicted outcome of an HA resource if its node fails. */
+export interface FailoverTarget extends Pick<ResourceOutcome, 'from' | 'to' | 'outcome' | 'reason'> {
+  readonly isExact: boolean;
+}

@@ -1,4 +1,4 @@
-import type { Alarm } from '../alarms/alarm.ts';
+import { type Alarm, severityOf } from '../alarms/alarm.ts';
 import { DebouncedState } from './debouncedState.ts';
 import type { NotifiableCondition } from './notifiableConditions.ts';
 import { cooldownMs, type TransitionName, transitionRule } from './notificationTypes.ts';
@@ -15,10 +15,16 @@ export interface DueTransition {
   readonly state: DebouncedState;
 }
 
-/** Tracks the debounced alarm transitions of one cluster, and when each kind was last reported. */
+/** Returns the subject of a transition in a form that is the same for all connections. */
+export function deduplicationKey({ subject, alarm }: DueTransition): string {
+  return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
+}
+
+/** Tracks the debounced alarm transitions of one cluster, and when each kind and subject was last reported. */
 export class ClusterTransitions {
   readonly #tracked = new Map<string, DueTransition>();
   readonly #reportedMs = new Map<TransitionName, number>();
+  readonly #subjectReportedMs = new Map<string, number>();
   #hasBaseline = false;
 
   /**
@@ -45,6 +51,8 @@ export class ClusterTransitions {
   due(nowMs: number): { readonly transitions: readonly DueTransition[]; readonly nextMs: number | null } {
     const transitions: DueTransition[] = [];
     let nextMs: number | null = null;
+    for (const [key, atMs] of this.#subjectReportedMs)
+      if (nowMs - atMs >= cooldownMs) this.#subjectReportedMs.delete(key);
     for (const [key, tracked] of this.#tracked) {
       const { transition: name, state } = tracked;
       const direction = state.transition;
@@ -56,7 +64,7 @@ export class ClusterTransitions {
       // Quorum in one partition does not count as regained.
       if (transition === 'quorumRegained' && this.active('partitioned').length > 0) continue;
       const settledMs = state.changedMs + transitionRule(transition ?? name).settleMs;
-      const reportedMs = transition === null ? undefined : this.#reportedMs.get(transition);
+      const reportedMs = transition === null ? undefined : this.#cooldownStartMs(transition, tracked);
       const atMs = reportedMs === undefined ? settledMs : Math.max(settledMs, reportedMs + cooldownMs);
       if (atMs > nowMs) nextMs = Math.min(nextMs ?? atMs, atMs);
       else if (transition === null) state.accept();
@@ -78,8 +86,18 @@ export class ClusterTransitions {
   }
 
   /** Records that a transition was reported, which delays the next one of its kind. */
-  markReported(transition: TransitionName, nowMs: number): void {
-    this.#reportedMs.set(transition, nowMs);
+  markReported(due: DueTransition, atMs: number): void {
+    this.#reportedMs.set(due.transition, atMs);
+    this.#subjectReportedMs.set(subjectKey(due), atMs);
+  }
+
+  /** A critical alarm waits only for an earlier notification about the same subject. */
+  #cooldownStartMs(transition: TransitionName, tracked: DueTransition): number | undefined {
+    const isCritical =
+      transition === tracked.transition &&
+      transition !== 'recoveryFinished' &&
+      severityOf(tracked.alarm) === 'critical';
+    return isCritical ? this.#subjectReportedMs.get(subjectKey(tracked)) : this.#reportedMs.get(transition);
   }
 
   #createState(nowMs: number): DebouncedState {
@@ -88,4 +106,8 @@ export class ClusterTransitions {
     state.observe(false, nowMs);
     return state;
   }
+}
+
+function subjectKey(due: DueTransition): string {
+  return `${due.transition} ${deduplicationKey(due)}`;
 }

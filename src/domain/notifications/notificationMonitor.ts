@@ -4,7 +4,7 @@ import { Stopwatch } from '../../base/stopwatch.ts';
 import { clusterFingerprint, fingerprintsMatch } from '../../contract/model/clusterFingerprint.ts';
 import { severityOf } from '../alarms/alarm.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
-import { ClusterTransitions, type DueTransition } from './clusterTransitions.ts';
+import { ClusterTransitions, type DueTransition, deduplicationKey } from './clusterTransitions.ts';
 import { notifiableConditions } from './notifiableConditions.ts';
 import {
   type NotificationContent,
@@ -162,9 +162,9 @@ export class NotificationMonitor implements Disposable {
       .transitions.some(({ transition }) => transition === 'partitioned' || transition === 'nodeLost');
     if (!isDue || !this.#shouldNotify(clusterId, cluster, partition, elapsedMs)) return;
     for (const node of unreported) this.#recordReport(clusterId, node, elapsedMs);
-    for (const { transition, state } of [partition, ...unreported]) {
-      state.accept();
-      cluster.markReported(transition, elapsedMs);
+    for (const item of [partition, ...unreported]) {
+      item.state.accept();
+      cluster.markReported(item, elapsedMs);
     }
     this.#notify('partitioned', { model, entries: [entry], transitions: [partition] }, unreported);
   }
@@ -187,7 +187,7 @@ export class NotificationMonitor implements Disposable {
     // `unreachable` is specific to one connection, so it is not deduplicated across connections.
     const before = due.transition === 'unreachable' ? undefined : this.#findReport(clusterId, due);
     if (before === undefined) this.#recordReport(clusterId, due, elapsedMs);
-    else cluster.markReported(due.transition, before.atMs);
+    else cluster.markReported(due, before.atMs);
     return before === undefined;
   }
 
@@ -216,7 +216,7 @@ export class NotificationMonitor implements Disposable {
     const byTransition = new Map<TransitionName, DueTransition[]>();
     for (const item of due)
       byTransition.set(item.transition, [...(byTransition.get(item.transition) ?? []), item]);
-    for (const transition of byTransition.keys()) cluster.markReported(transition, elapsedMs);
+    for (const item of due) cluster.markReported(item, elapsedMs);
     for (const transition of transitionNames) {
       const transitions = byTransition.get(transition);
       // Unreachable clusters are reported together.
@@ -248,7 +248,7 @@ export class NotificationMonitor implements Disposable {
       )
         continue;
       transition.state.accept();
-      cluster.markReported('unreachable', elapsedMs);
+      cluster.markReported(transition, elapsedMs);
       const group = byConnection.get(entry.connection.id) ?? { entries: [], transitions: [] };
       group.entries.push(entry);
       group.transitions.push(transition);
@@ -283,11 +283,6 @@ export class NotificationMonitor implements Disposable {
         [...transitions, ...covered].some(stillApplies),
     });
   }
-}
-
-/** Returns the subject of a transition in a form that is the same for all connections. */
-function deduplicationKey({ subject, alarm }: DueTransition): string {
-  return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
 }
 
 /**

@@ -43,7 +43,7 @@ function isFollowUp(transition: TransitionName): transition is FollowUp {
 
 /**
  * The minimum interval between notifications of one transition and cluster. Transitions within it are reported
- * together afterward.
+ * together afterward. For a critical alarm, it applies to each subject separately.
  */
 export const cooldownMs = 10 * 60_000;
 

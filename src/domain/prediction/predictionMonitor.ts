@@ -10,7 +10,7 @@ import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { unreportedInputs } from '../../ha/prediction/missingInputs.ts';
 import { createFailurePredictor, whatIf } from '../../ha/prediction/whatIf.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
-import type { RecoveryPrediction } from '../model/recoveryPrediction.ts';
+import type { FailoverTarget, RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import { evaluateFailureTolerance, loadingTolerance, nodesToSimulate } from '../states/failureTolerance.ts';
 import { clustersToRecheck } from './clustersToRecheck.ts';
 import { clusterSnapshotOf } from './modelSnapshot.ts';
@@ -267,7 +267,10 @@ export class PredictionMonitor implements Disposable {
           state.tone === 'unknown' ? Math.max(0, remaining - 1) : 0,
         );
         this.#delays.set(clusterId, Math.max(debounceMs, backoffMs));
-        this.#finish(clusterId, () => this.#model.setFailureTolerance(clusterId, state));
+        this.#finish(clusterId, () => {
+          this.#model.setFailureTolerance(clusterId, state);
+          this.#model.setFailoverTargets(clusterId, failoverTargetsOf(predictions));
+        });
         return;
       }
       // Preparing a large snapshot takes a task of its own.
@@ -302,4 +305,13 @@ function drainProgressByNode(snapshot: ClusterSnapshot): ReadonlyMap<string, Dra
       .filter((node) => isInMaintenance(node) === true)
       .map(({ name }) => [name, drainProgress(snapshot, name)]),
   );
+}
+
+/** Returns the outcome of each HA resource in the prediction for its own node, by sid. */
+function failoverTargetsOf(predictions: readonly WhatIf[]): ReadonlyMap<string, FailoverTarget> {
+  const targets = new Map<string, FailoverTarget>();
+  for (const { failedNodes, resources, isExact } of predictions)
+    for (const { sid, from, to, outcome, reason } of resources)
+      if (from === failedNodes[0]) targets.set(sid, { from, to, outcome, reason, isExact });
+  return targets;
 }

@@ -17,6 +17,7 @@ export const haStackStateMessages = defineMessages('haStackState', {
   unnamedMasterUnresponsiveExplanation:
     'The HA master has stopped reporting. Another node will take over after about two minutes.',
   masterUnresponsiveNextStep: 'Wait for a new master to take over, and check the previous master node.',
+  awaitingMaster: 'Waiting for a new master',
   masterNotReported: 'The HA master was not reported.',
   clockDrift: 'Clock drift',
   masterClockDriftExplanation: 'The node clocks are out of sync, so the times shown may be wrong.',

@@ -65,7 +65,10 @@ export const nodeStateMessages = defineMessages('nodeState', {
   maintenance: 'Maintenance',
   maintenanceExplanation: 'The node is in maintenance mode. HA will not place guests on it.',
   drained: 'Maintenance (drained)',
-  drainedExplanation: 'No running HA resources remain on the node. Non-HA guests must be moved manually.',
+  drainedExplanation: 'No guest is running on the node.',
+  stillRunning: 'Maintenance ({count} {count:guest|guests} still running)',
+  stillRunningExplanation:
+    'HA will not move {count:this guest|these guests}. Migrate or shut down {count:it|them} before you power off the node.',
   willReturn: '{count} HA {count:resource|resources} will be moved back after maintenance.',
   draining: 'Maintenance ({count} to move)',
   drainingExplanation: "HA is moving this node's resources to other nodes.",

@@ -28,6 +28,8 @@ export interface NodeContext {
   readonly resources: number;
   /** How many of those a drain is waiting for; `null` if not reported. Needed only in maintenance mode. */
   readonly pendingResources?: number | null;
+  /** The number of guests that are running on it, in HA or not. Needed only in maintenance mode. */
+  readonly runningGuests?: number;
   /** The most recently calculated progress of its drain. */
   readonly drain?: DrainProgress | null;
   /** The number of non-HA guests on it that were not stopped. Needed only while the node is offline. */
@@ -134,7 +136,7 @@ export function nodeState(node: ClusterNode, context: NodeContext): StateView {
       ? maintenancePoweredOff()
       : plannedOfflineState(context.shutdown, sinceMs);
   }
-  if (isInMaintenanceMode) return maintenanceState(pendingResources, context.drain ?? null);
+  if (isInMaintenanceMode) return maintenanceState(pendingResources, context);
   if (isOffline === null) return notReportedState(messages.membershipNotReported());
   if (node.haState !== null && node.haState !== 'online') return unrecognizedState(node.haState);
   return stateView(messages.online, 'neutral', 'server', messages.onlineExplanation());
@@ -252,12 +254,29 @@ function describeOfflineGuests(
 }
 
 /** Returns the state of an online node in maintenance mode, with the progress of its drain. */
-function maintenanceState(pendingResources: number | null, drain: DrainProgress | null): StateView {
+function maintenanceState(
+  pendingResources: number | null,
+  { drain = null, runningGuests = 0 }: NodeContext,
+): StateView {
   if (pendingResources === null)
     return stateView(messages.maintenance, 'notice', 'tools', messages.maintenanceExplanation());
   const state =
-    pendingResources === 0 ? drainedState(drain?.movedCount ?? 0) : drainingState(pendingResources, drain);
+    pendingResources > 0
+      ? drainingState(pendingResources, drain)
+      : runningGuests > 0
+        ? stillRunningState(runningGuests)
+        : drainedState(drain?.movedCount ?? 0);
   return { ...state, shortLabel: messages.maintenance() };
+}
+
+/** Returns the state of a node in maintenance mode that HA has emptied, but on which other guests are running. */
+export function stillRunningState(count: number): StateView {
+  return stateView(
+    messages.stillRunning.message({ count }),
+    'notice',
+    'tools',
+    messages.stillRunningExplanation({ count }),
+  );
 }
 
 function drainedState(moved: number): StateView {

@@ -28,7 +28,7 @@ type CreateTab = (services: PageServices, clusterId: string, onChange: () => voi
 const tabFactories: Readonly<Record<ClusterTab, CreateTab>> = {
   nodes: nodesTab,
   guests: guestsTab,
-  ha: ({ model }, clusterId) => new HaTab(model, clusterId),
+  ha: ({ model }, clusterId, onChange) => new HaTab(model, clusterId, onChange),
   storage: storageTab,
   backups: backupsTab,
   tasks: tasksTab,

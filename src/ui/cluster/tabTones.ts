@@ -2,10 +2,13 @@ import { type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { type AlarmKind, alarmKind, alarmKinds, alarmKindsIn } from '../../domain/alarms/alarmKinds.ts';
 import { alarmTone } from '../../domain/alarms/alarmProminence.ts';
+import { downGuests } from '../../domain/effective/downGuests.ts';
 import { countGuestStates } from '../../domain/effective/effectiveState.ts';
+import { failoverProgress, resourceOfGuest } from '../../domain/effective/failoverProgress.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
+import { usesHa } from '../../domain/summary/fleetShape.ts';
 import { cephCards } from '../haStatus/cephCard.ts';
 import { countNodesWithoutQuorum } from '../quorum/nodesWithoutQuorum.ts';
 import type { ClusterTab } from './clusterPageKey.ts';
@@ -25,7 +28,7 @@ const alarmKindsByTab: Readonly<Record<ClusterTab, readonly AlarmKind[]>> = {
 
 /**
  * Returns the severity marker of each tab. A node outage raises a single alarm, so its effects on guests and Ceph are
- * added to the Guests and Storage tabs here.
+ * added to the Guests, HA and Storage tabs here.
  */
 export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Partial<Record<string, Tone>> {
   const alarms = model.alarms.forCluster(entry.id);
@@ -39,6 +42,10 @@ export function clusterTabTones(model: FleetModel, { entry }: ClusterView): Part
       mark('guests', alarmTone(alarm));
   if (countGuestStates(model, entry.id).frozen > 0) mark('guests', 'fail');
   for (const { tone } of outagesWithoutQuorum(model, entry.id).values()) mark('guests', tone);
+  const down = downGuests(model, entry.id);
+  for (const { guestId, stage } of usesHa(model, entry) ? failoverProgress(model, entry) : [])
+    if (stage !== 'running' && resourceOfGuest(model, entry.id, guestId) !== undefined)
+      mark('ha', down.get(guestId) ?? 'warn');
   mark('nodes', countNodesWithoutQuorum(model, entry.id)?.worst ?? 'neutral');
   return tones;
 }

@@ -4,6 +4,7 @@ import type { Fact } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedState, displayedTally } from '../../domain/effective/displayedState.ts';
 import { quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
+import { masterTakeoverState } from '../../domain/effective/masterTakeover.ts';
 import { hasLostQuorum, outageCounts } from '../../domain/effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -20,6 +21,7 @@ import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
+import { voteLine } from './voteLine.ts';
 
 /** Builds the summary cards for quorum, failure tolerance, the HA stack and the cluster. */
 
@@ -28,7 +30,7 @@ export interface ClusterCard {
   readonly id: string;
   readonly title: string;
   readonly state: StateView;
-  readonly facts: readonly Fact[];
+  readonly facts: readonly (Fact & Partial<Pick<LineFact, 'line'>>)[];
 }
 
 /** Returns the cards for a cluster's quorum and failure tolerance. */
@@ -51,6 +53,8 @@ export function quorumCards(model: FleetModel, entry: ClusterEntry, context: Clu
 export function haCards(model: FleetModel, entry: ClusterEntry, context: ClusterContext): ClusterCard[] {
   const stack = haStackCard(model, entry, context);
   const manager = managerCard(context);
+  const takeover = masterTakeoverState(model, entry);
+  if (takeover !== null) return [{ ...manager, state: takeover, facts: stack.facts }];
   // A version that cannot disarm HA has no state to show for the stack.
   return stack.state.code === haStackStateMessages.armStateUnsupported.code
     ? [{ ...manager, facts: [...stack.facts, ...manager.facts] }]
@@ -64,7 +68,7 @@ export function cardSection(heading: string, cards: readonly ClusterCard[]): Sec
       label: title === heading ? commonMessages.state() : title,
       line: [{ state: { ...state, label: capitalize(state.label) } }],
     },
-    ...details,
+    ...details.map(({ line, ...fact }) => (line === undefined ? fact : { label: fact.label, line })),
     ...(state.nextStep === null ? [] : [{ label: haFieldMessages.nextStep(), value: state.nextStep }]),
   ]);
   return { kind: 'section', title: heading, blocks: [{ kind: 'facts', facts }] };
@@ -114,6 +118,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
   const { quorum } = context.cluster;
   if (quorum.state === 'standalone')
     return { id: 'quorum', title: clusterLabelMessages.quorum(), state: context.quorum, facts: [] };
+  const drawnVotes = voteLine(context);
   return {
     id: 'quorum',
     title: clusterLabelMessages.quorum(),
@@ -122,6 +127,7 @@ function quorumCard(context: ClusterContext): ClusterCard {
       {
         label: clusterLabelMessages.votes(),
         value: formatVoteCounts(quorum),
+        ...(drawnVotes === null ? {} : { line: drawnVotes }),
         ...(quorum.approximate && quorum.votes !== null ? { hint: haStatusMessages.votesCalculated() } : {}),
       },
       { label: clusterLabelMessages.quorumDevice(), value: context.device.label, state: context.device },

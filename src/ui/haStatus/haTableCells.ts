@@ -1,16 +1,19 @@
 import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import type { HaResource } from '../../contract/model/placement.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { Cell } from '../../contract/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMilestones, failoverOf } from '../../domain/alarms/rules/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
+import { isRecoverable } from '../../domain/states/haResourceStates.ts';
 import { lrmState, watchdogState } from '../../domain/states/haStackStates.ts';
 import { isNodeOffline, nodeRowLabel } from '../../domain/states/nodeStates.ts';
 import { describeRule, formatNodePriorities } from '../../domain/states/placementStates.ts';
 import { lastKnownState, withLabel } from '../../domain/states/states.ts';
 import { nameText, resourceLabel } from '../../domain/text/labels.ts';
+import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import { nodeMemoryTone } from '../pages/usageSpans.ts';
 import { guestNameCell } from '../table/guestNameCells.ts';
@@ -24,6 +27,7 @@ import {
   withTone,
 } from '../table/tableCells.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { failoverMessages } from './failoverMessages.ts';
 import { guestCountCell } from './guestCountCell.ts';
 import type { HaRecordTableId } from './haTableIds.ts';
 import { haTableMessages } from './haTableMessages.ts';
@@ -141,6 +145,7 @@ function resourceCells(
             text: nameText(resource.node),
             action: { kind: 'open', id: model.nodeId(entry.id, resource.node) },
           },
+    failoverTarget: failoverTargetCell(model, entry.id, resource),
     requestedState: config.requestState,
     constraints: { text: constraints.length === 0 ? '–' : constraints.map(nameText).join(', ') },
     maxRestart: config.maxRestart,
@@ -148,6 +153,20 @@ function resourceCells(
     failback: config.failback,
     comment: { text: resource.comment === null ? '' : plainText(resource.comment, 120) },
   };
+}
+
+/** Shows where HA would restart a guest if its node failed. */
+function failoverTargetCell(model: FleetModel, clusterId: string, resource: HaResource): Cell {
+  if (!isRecoverable(resource) || model.isOffline(clusterId, resource.node))
+    return { text: '–', hint: failoverMessages.noTarget() };
+  const target = model.failoverTargets(clusterId)?.get(resource.sid);
+  if (target === undefined || target.from !== resource.node) return { text: commonMessages.unknown() };
+  const hint = plainText(target.reason ?? '', 300);
+  if (isFailingOutcome(target.outcome))
+    return { text: failoverMessages.staysDown(), icon: 'warning', tone: 'warn', hint };
+  if (target.to === null) return { text: commonMessages.unknown(), hint };
+  const isCertain = target.isExact && target.outcome !== 'unknown';
+  return { text: nameText(target.to), hint, ...(isCertain ? {} : { detail: failoverMessages.probably() }) };
 }
 
 function ruleCells(model: FleetModel, id: string, state: StateView): Cells | undefined {

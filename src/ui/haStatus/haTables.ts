@@ -8,6 +8,7 @@ import { nameText } from '../../domain/text/labels.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { failoverMessages } from './failoverMessages.ts';
 import { haFieldMessages } from './haFieldMessages.ts';
 import { haStatusMessages } from './haStatusMessages.ts';
 import { cellsOf } from './haTableCells.ts';
@@ -46,6 +47,7 @@ export const tableColumns: Readonly<Record<HaRecordTableId, readonly Column[]>> 
     { id: 'resource', title: haTableMessages.resource(), priority: 1 },
     { id: 'state', title: commonMessages.state(), priority: 1 },
     { id: 'node', title: commonMessages.node(), priority: 1 },
+    { id: 'failoverTarget', title: failoverMessages.ifNodeFails(), priority: 1 },
     { id: 'requestedState', title: haFieldMessages.requestState(), priority: 2 },
     { id: 'constraints', title: haTableMessages.rulesAndGroup(), priority: 2 },
     { id: 'maxRestart', title: haFieldMessages.maxRestart(), priority: 4, align: 'end' },

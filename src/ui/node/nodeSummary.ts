@@ -146,7 +146,8 @@ function roleFacts(context: NodeContext): LineFact[] {
   });
   const isHaCurrent = sections.haStatus.state === 'read';
   const drain = model.drain(id);
-  const drainText = drain === undefined ? null : drainStatusText(drain, node.name);
+  const drainText =
+    drain === undefined ? null : drainStatusText(drain, node.name, index.activeGuestCountOn(node.name));
   return [
     guests,
     fact(messages.haResources(), isHaCurrent ? String(index.resourcesOn(node.name).size) : null),

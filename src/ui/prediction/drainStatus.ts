@@ -2,8 +2,12 @@ import { plainText } from '../../base/text.ts';
 import type { DrainProgress } from '../../contract/model/maintenance.ts';
 import { drainStatusMessages } from './predictionPageMessages.ts';
 
-/** Describes the progress of a drain. Returns `null` for a node that is in service. */
-export function drainStatusText(drain: DrainProgress, node: string): string | null {
+/**
+ * Describes the progress of a drain. Returns `null` for a node that is in service.
+ *
+ * @param runningGuests the number of guests that are running on the node. The progress covers only HA resources.
+ */
+export function drainStatusText(drain: DrainProgress, node: string, runningGuests: number): string | null {
   const name = plainText(node, 60);
   switch (drain.state) {
     case 'inUse':
@@ -11,7 +15,9 @@ export function drainStatusText(drain: DrainProgress, node: string): string | nu
     case 'draining':
       return drainStatusMessages.draining({ node: name, counts: drainCountsText(drain) });
     case 'drained':
-      return drainStatusMessages.drained({ node: name });
+      return runningGuests === 0
+        ? drainStatusMessages.drained({ node: name })
+        : drainStatusMessages.stillRunning({ node: name, count: runningGuests });
     case 'poweredOff':
       return drainStatusMessages.poweredOff({ node: name });
     case 'failed':

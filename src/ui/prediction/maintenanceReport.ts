@@ -1,9 +1,10 @@
 import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
-import type { DrainProgress, MaintenanceReadiness } from '../../contract/model/maintenance.ts';
+import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { DrainPlan } from '../../contract/operate/drain.ts';
 import type { Tile } from '../../contract/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
+import { stillRunningState } from '../../domain/states/nodeStates.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { checkOutage, toOutageInputs } from '../../ha/prediction/checkOutage.ts';
 import { type ClusterSnapshot, offlineNodeNames } from '../../ha/prediction/clusterSnapshot.ts';
@@ -102,7 +103,7 @@ function maintenanceVerdict(
   steps: PlannedSteps,
 ): PredictionReport['verdict'] {
   const { drain, isExact, verdict, resources } = prediction;
-  const progress = drainStatusText(drain, prediction.node);
+  const progress = drainStatusText(drain, prediction.node, prediction.remainingGuests.length);
   if (progress !== null && drain.state === 'poweredOff')
     return { tone: 'notice', headline: progress, details: [] };
   if (progress !== null && drain.state === 'failed')
@@ -220,13 +221,13 @@ function nodeColumn(node: string, snapshot: ClusterSnapshot, prediction: Mainten
     isPredicted: isMaintenanceNode
       ? prediction.drain.state === 'inUse'
       : target !== undefined && hasMemoryShortage(target),
-    state: isMaintenanceNode ? maintenanceNodeState(prediction.drain) : targetState(node, snapshot, target),
+    state: isMaintenanceNode ? maintenanceNodeState(prediction) : targetState(node, snapshot, target),
     load: target ?? null,
   };
 }
 
-function maintenanceNodeState({ state }: DrainProgress): StateView {
-  switch (state) {
+function maintenanceNodeState({ drain, remainingGuests }: MaintenanceReadiness): StateView {
+  switch (drain.state) {
     case 'inUse':
       return stateView(
         predictionPageMessages.nodeOutOfService,
@@ -242,6 +243,7 @@ function maintenanceNodeState({ state }: DrainProgress): StateView {
         predictionPageMessages.nodeDrainingExplanation(),
       );
     case 'drained':
+      if (remainingGuests.length > 0) return stillRunningState(remainingGuests.length);
       return stateView(
         predictionPageMessages.nodeDrained,
         'notice',

@@ -130,7 +130,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   nodeDraining: 'Maintenance (draining)',
   nodeDrainingExplanation: 'HA resources are moving off this node.',
   nodeDrained: 'Maintenance (drained)',
-  nodeDrainedExplanation: 'No running HA resources remain on this node.',
+  nodeDrainedExplanation: 'No guest is running on this node.',
   nodePoweredOff: 'Maintenance (powered off)',
   nodePoweredOffExplanation: 'This node was drained and is powered off.',
   nodeOfflineBeforeDrainExplanation: 'This node went offline before it was drained.',
@@ -188,7 +188,8 @@ export const blockedCauseMessages = defineMessages('blockedCause', {
 /** Texts that describe the progress of draining a node. */
 export const drainStatusMessages = defineMessages('drainStatus', {
   draining: '{node} is being drained ({counts}).',
-  drained: '{node} is drained. No running HA resources remain on it.',
+  drained: '{node} is drained. No guest is running on it.',
+  stillRunning: '{count} {count:guest is|guests are} still running on {node}.',
   poweredOff: '{node} was drained and is powered off.',
   offlineBeforeDrained:
     '{node} went offline before it was drained, with {count} HA {count:resource|resources} remaining.',

@@ -1,5 +1,5 @@
 import { formatAge } from '../../base/format.ts';
-import { joinSentences, plainText } from '../../base/text.ts';
+import { joinSentences } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
@@ -17,22 +17,32 @@ import {
   nextUpdateMs,
   staticHeadline,
 } from '../../domain/alarms/alarmText.ts';
+import { masterTakeoverState } from '../../domain/effective/masterTakeover.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
-import type { ClusterContext } from '../../domain/model/clusterContext.ts';
+import { type ClusterContext, hasCurrentQuorum } from '../../domain/model/clusterContext.ts';
 import { headlineWithCluster } from '../../domain/notifications/clusterHeadline.ts';
 import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
 import { formatVoteCounts, marginText } from '../../domain/states/quorumStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { clusterHealth, isPartlyChecked } from '../../domain/summary/clusterHealth.ts';
 import { clusterStats } from '../../domain/summary/clusterStats.ts';
-import { isClustered } from '../../domain/summary/fleetShape.ts';
+import { isClustered, monitorsNodes } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { type CommandLink, editorCommandLink, escapeIcons, escapeMarkdown } from '../text/markdown.ts';
 import { rollingProgressText } from '../text/rollingProgress.ts';
 import { statusBarMessages } from './statusBarMessages.ts';
+import {
+  fitLine,
+  guestsPart,
+  otherAlarmsPart,
+  problemPart,
+  type ShownCluster,
+  votesPart,
+  type Wordings,
+} from './statusLine.ts';
 
 /** Summarizes the alarms and the quorum of all connections for the status bar. */
 
@@ -53,8 +63,6 @@ export interface QuorumSummary {
   readonly nextTickMs: number | null;
 }
 
-/** Details that would make the item longer are left to the tooltip, because VS Code cuts them off mid-word. */
-const maxTextLength = 76;
 const maxTooltipRows = 12;
 const maxTooltipAlarms = 8;
 const tooltipColumns = [
@@ -68,80 +76,101 @@ const tooltipColumns = [
   statusBarMessages.age(),
 ];
 
-/** Summarizes all connections for the status bar: the most severe alarm, or else the quorum status. */
+/** Summarizes all connections for the status bar: the votes of one cluster, its worst problem and its guests that are down. */
 export function summarizeQuorum(
   model: FleetModel,
   nowMs: number,
   link: CommandLink = editorCommandLink,
 ): QuorumSummary {
-  const alarms = model.alarms.all().filter(needsAttention);
-  const prominentAlarms = model.alarms.prominentAlarms();
-  const statusLabel =
-    alarmLabel(model, prominentAlarms, nowMs) ??
-    appendAlarmCounts(rollingLabel(model) ?? healthyLabel(model, nowMs), prominentAlarms);
+  const alarms = model.alarms.prominentAlarms();
+  const clusters = primaryClusters(model).flatMap((entry) => {
+    const context = model.context(entry.id, nowMs);
+    return context === undefined ? [] : [{ entry, context }];
+  });
+  const fleet = { model, clusters, alarms, demo: [isAllSimulated(model) ? statusBarMessages.demo() : ''] };
+  const { icon, text, ...label } = alarmLabel(fleet, nowMs) ?? loadingLabel(fleet) ?? quietLabel(fleet);
   return {
-    ...statusLabel,
-    tooltipMarkdown: tooltip(model, alarms, nowMs, link),
+    ...label,
+    text: `$(${icon}) ${escapeIcons(text)}`,
+    background: backgroundOf(alarms.filter(canBeHeadline)),
+    tooltipMarkdown: tooltip(model, model.alarms.all().filter(needsAttention), nowMs, link),
     visible: model.connections.length > 0,
   };
 }
 
-type Label = Omit<QuorumSummary, 'tooltipMarkdown' | 'visible'>;
+interface Label extends Pick<QuorumSummary, 'text' | 'accessibleLabel' | 'target' | 'nextTickMs'> {
+  readonly icon: string;
+}
+
+/** What the item summarizes. */
+interface Fleet {
+  readonly model: FleetModel;
+  readonly clusters: readonly ShownCluster[];
+  readonly alarms: readonly Alarm[];
+  /** The part that marks simulated clusters. */
+  readonly demo: Wordings;
+}
+
+function isOngoing({ kind }: Alarm): boolean {
+  return alarmKind(kind).isPastEvent !== true;
+}
 
 /**
- * Builds the label for active alarms. The headline comes first, because VS Code truncates a status bar item at 40% of
- * the window width. Returns `null` if no alarm can be the headline.
+ * Ranks the alarms that can be named. A planned outage comes before a warning, because guests are down. A failed
+ * connection can last until its settings are fixed, and must not hide new problems elsewhere.
  */
-function alarmLabel(model: FleetModel, alarms: readonly Alarm[], nowMs: number): Label | null {
-  const active = alarms.filter(canBeHeadline);
-  // A failed connection can last until its settings are fixed, and must not hide new problems elsewhere.
-  const news = active.filter((alarm) => alarm.kind !== 'connection' && severityOf(alarm) !== 'info');
-  const leading = mergeLeadingAlarms(news.length > 0 ? news : active);
+function headlineRank(alarm: Alarm): number {
+  if (alarm.kind === 'connection') return 3;
+  if (severityOf(alarm) === 'critical') return 0;
+  return alarmKind(alarm.kind).hasGuestsDown === true ? 1 : 2;
+}
+
+/** Names the offline nodes of a cluster rather than some of its guests, which are counted anyway. */
+function withCauseFirst(alarms: readonly Alarm[]): readonly Alarm[] {
+  const [first] = alarms;
+  if (first === undefined || alarmKind(first.kind).scope !== 'guests') return alarms;
+  const nodes = alarms.filter(({ kind, clusterId }) => kind === 'nodeLost' && clusterId === first.clusterId);
+  return nodes.length === 0 ? alarms : nodes;
+}
+
+/** Builds the label that names the most urgent alarm. Returns `null` if no alarm can be named. */
+function alarmLabel(fleet: Fleet, nowMs: number): Label | null {
+  const { model, clusters, alarms } = fleet;
+  const candidates = alarms.filter((alarm) => canBeHeadline(alarm) && isOngoing(alarm));
+  const leading = mergeLeadingAlarms(withCauseFirst(candidates.sort((a, b) => headlineRank(a) - headlineRank(b))));
   if (leading === null) return null;
-  const { alarm: first, count } = leading;
-  const isSingleCluster = primaryClusters(model).length === 1;
-  const otherAlarmCount = countedAlarms(alarms).length - (severityOf(first) === 'info' ? 0 : count);
-  const isQuorumAtRisk = count > 1 && model.cluster(first.clusterId ?? '')?.quorum.margin === 0;
-  const more = [
-    '',
-    ...(isQuorumAtRisk ? [statusBarMessages.quorumAtRisk()] : []),
-    ...(otherAlarmCount > 0 ? [statusBarMessages.moreAlarms({ count: otherAlarmCount })] : []),
-  ].join(' · ');
-  const room = maxTextLength - more.length;
-  const titleOf = (headline: string): string =>
-    isSingleCluster && first.subject !== null ? headline : headlineWithCluster(model, first, headline);
-  // The headline gives way to the count, so that several alarms never look like one.
-  const title =
-    [alarmHeadline(first, nowMs), staticHeadline(first)]
-      .map(titleOf)
-      .find(({ length }) => more === '' || length <= room) ??
-    plainText(titleOf(staticHeadline({ ...first, impact: null })), room);
-  const rolling = rollingProgressText(model.cluster(first.clusterId ?? ''));
+  const { alarm, count } = leading;
+  const lead = clusters.find(({ entry }) => entry.id === alarm.clusterId) ?? weakestCluster(clusters);
+  const guests = lead === undefined ? [''] : guestsPart(model, lead.entry.id);
+  const otherCount = countedAlarms(alarms).length - (severityOf(alarm) === 'info' ? 0 : count);
   const acknowledged = acknowledgedCountText(alarms);
-  const parts = [
-    title,
-    ...(rolling === null ? [] : [rolling]),
-    ...(acknowledged === null ? [] : [acknowledged]),
-  ];
-  const text = parts.reduce((shown, part) =>
-    `${shown} · ${part}`.length > room ? shown : `${shown} · ${part}`,
-  );
   return {
-    text: `$(${first.icon}) ${escapeIcons(text)}${more}${isAllSimulated(model) ? ` · ${statusBarMessages.demo()}` : ''}`,
-    background: backgroundOf(active),
+    icon: alarm.icon,
+    text: fitLine(
+      lead === undefined ? '' : votesPart(model, lead),
+      problemPart(model, alarm, count, lead?.entry),
+      guests,
+      otherAlarmsPart(otherCount),
+      [acknowledged ?? '', ''],
+      fleet.demo,
+    ),
     accessibleLabel: joinSentences(
       statusBarMessages.accessibleAlarm({
-        headline: headlineWithCluster(model, first, staticHeadline(first)),
+        headline: headlineWithCluster(model, alarm, staticHeadline(alarm)),
       }),
-      first.explanation,
-      otherAlarmCount > 0 ? statusBarMessages.accessibleMoreAlarms({ count: otherAlarmCount }) : null,
+      lead === undefined
+        ? null
+        : `${[clusterDisplayName(model, lead.entry), lead.context.quorum.label, guests[0]].filter(Boolean).join(', ')}.`,
+      alarm.explanation,
+      otherCount > 0 ? statusBarMessages.accessibleMoreAlarms({ count: otherCount }) : null,
       acknowledged === null ? null : `${acknowledged}.`,
     ),
     target:
-      first.clusterId === null
-        ? { command: 'proxbox.connection.test', argument: first.connectionId }
-        : { command: 'proxbox.showAlarms', argument: first.clusterId },
-    nextTickMs: nextUpdateMs(first, nowMs),
+      alarm.clusterId === null
+        ? { command: 'proxbox.connection.test', argument: alarm.connectionId }
+        : { command: 'proxbox.showAlarms', argument: alarm.clusterId },
+    // The tooltip shows the alarm's age.
+    nextTickMs: nextUpdateMs(alarm, nowMs),
   };
 }
 
@@ -162,113 +191,110 @@ function backgroundOf(alarms: readonly Alarm[]): QuorumSummary['background'] {
   return alarms.some(({ kind }) => alarmKind(kind).isUrgentWarning === true) ? 'warning' : 'none';
 }
 
-/** Replaces the check mark with a warning icon and appends the alarm counts, if any alarm needs attention. */
-function appendAlarmCounts(label: Label, alarms: readonly Alarm[]): Label {
-  const counts = severityCountsText(alarms);
-  if (counts === '') return label;
+function overviewTarget(cluster: ShownCluster | undefined): Label['target'] {
+  return cluster === undefined
+    ? { command: 'proxbox.connection.add', argument: undefined }
+    : { command: 'proxbox.showOverview', argument: cluster.entry.id };
+}
+
+function loadingLabel({ model, clusters }: Fleet): Label | null {
+  const name = loadingName(model, clusters);
+  if (name === null) return null;
+  const text = statusBarMessages.loading({ name });
   return {
-    ...label,
-    text: `${label.text.replace(/^\$\((?:pass|shield|question|sync)\)/, '$(warning)')} · ${counts}`,
-    accessibleLabel: `${label.accessibleLabel}, ${counts}`,
+    icon: 'loading~spin',
+    text,
+    accessibleLabel: statusBarMessages.accessibleQuorum({ status: text }),
+    target: overviewTarget(clusters[0]),
+    nextTickMs: 1_000,
   };
 }
 
-function rollingLabel(model: FleetModel): Label | null {
-  const entry = primaryClusters(model).find(({ record }) => record.rollingUpdate !== undefined);
-  if (entry === undefined) return null;
-  const text = `${clusterDisplayName(model, entry)}: ${rollingProgressText(entry.record)}`;
-  return {
-    text: `$(sync) ${escapeIcons(text)}`,
-    background: 'none',
-    accessibleLabel: text,
-    target: { command: 'proxbox.rollingUpdate.open', argument: entry.id },
-    nextTickMs: null,
-  };
-}
-
-function healthyLabel(model: FleetModel, nowMs: number): Label {
-  const isDemo = isAllSimulated(model);
-  const entries = primaryClusters(model);
-  const contexts = entries.flatMap((entry) => {
-    const context = model.context(entry.id, nowMs);
-    return context === undefined ? [] : [{ entry, context }];
-  });
-  const loadingTarget = loadingName(model, contexts);
-  const open = (argument: string | undefined): Label['target'] =>
-    argument === undefined
-      ? { command: 'proxbox.connection.add', argument }
-      : { command: 'proxbox.showOverview', argument };
-  const label = (
-    icon: string,
-    text: string,
-    argument?: string,
-    accessibleStatus = text,
-    nextTickMs: number | null = null,
-  ): Label => ({
-    text: `$(${icon}) ${escapeIcons(text)}`,
-    background: 'none',
-    accessibleLabel: statusBarMessages.accessibleQuorum({ status: accessibleStatus }),
-    target: open(argument),
-    nextTickMs,
-  });
-  if (loadingTarget !== null)
-    return label(
-      'loading~spin',
-      statusBarMessages.loading({ name: loadingTarget }),
-      contexts[0]?.entry.id,
-      undefined,
-      1_000,
-    );
-  const [first] = [...contexts].sort((a, b) => marginRank(a.context) - marginRank(b.context));
-  if (first === undefined) return label('circle-large-outline', statusBarMessages.noClusters());
-  const { quorum } = first.context;
-  const name = clusterDisplayName(model, first.entry);
-  const isStandalone = first.context.cluster.quorum.state === 'standalone';
-  const count = contexts.filter(({ context }) => !context.cluster.onlyMyGuests).length;
-  const guests = isStandalone ? clusterStats(model, first.entry, first.context).guests : null;
-  const summary = guests === null ? quorum.label : statusBarMessages.guestsRunning({ count: guests.running });
-  const text =
-    count <= 1
-      ? isStandalone || count < contexts.length
-        ? `${name}: ${summary}`
-        : quorum.label
-      : isStandalone
-        ? statusBarMessages.standaloneNodes({ count })
-        : `${statusBarMessages.clusterCount({ count })} · ${marginRank(first.context) > 0 ? statusBarMessages.allQuorate() : `${name}: ${marginText(first.context.cluster.quorum.margin)}`}`;
-  const healths = contexts.map(({ entry, context }) => clusterHealth(model, entry.id, context));
+/** Builds the label without an alarm to name. It shows one cluster's votes, unless several are equally healthy. */
+function quietLabel({ model, clusters, alarms, demo }: Fleet): Label {
+  const weakest = weakestCluster(clusters);
+  if (weakest === undefined) {
+    const text = statusBarMessages.noClusters();
+    const accessibleLabel = statusBarMessages.accessibleQuorum({ status: text });
+    return {
+      icon: 'circle-large-outline',
+      text,
+      accessibleLabel,
+      target: overviewTarget(undefined),
+      nextTickMs: null,
+    };
+  }
+  const healths = clusters.map(({ entry, context }) => clusterHealth(model, entry.id, context));
   const gap =
     healths.find(isPartlyChecked) ??
     healths.find(({ health }) => health === 'unknown') ??
     healths.find(({ health }) => health === 'loading');
-  const status = gap === undefined ? text : `${text} · ${gap.label}`;
-  return label(
-    isDemo ? 'beaker' : (gap ?? quorum).icon,
-    isDemo ? `${statusBarMessages.demo()} · ${status}` : status,
-    first.entry.id,
-    [
-      ...(isDemo ? [statusBarMessages.demo()] : []),
-      name,
-      summary,
-      ...(gap === undefined ? [] : [gap.label]),
-    ].join(', '),
+  const rolling = clusters.find(({ entry }) => entry.record.rollingUpdate !== undefined);
+  const counted = countedAlarms(alarms);
+  const monitored = clusters.filter(({ entry }) => monitorsNodes(entry));
+  const lead =
+    rolling ??
+    (monitored.length <= 1 || marginRank(weakest.context) <= 0 ? weakest : undefined) ??
+    counted
+      .flatMap(({ clusterId }) => clusters.filter(({ entry }) => entry.id === clusterId))
+      .find(({ entry }) => isClustered(entry));
+  const own = counted.filter(({ clusterId }) => lead === undefined || clusterId === lead.entry.id);
+  const { entry, context } = lead ?? weakest;
+  const isStandalone = entry.record.quorum.state === 'standalone';
+  const running = isStandalone
+    ? statusBarMessages.guestsRunning({ count: clusterStats(model, entry, context).guests.running })
+    : null;
+  const count = monitored.length;
+  const summary = isStandalone
+    ? statusBarMessages.standaloneNodes({ count })
+    : `${statusBarMessages.clusterCount({ count })} · ${statusBarMessages.allQuorate()}`;
+  const margin =
+    isClustered(entry) && marginRank(context) <= 0 ? marginText(entry.record.quorum.margin) : null;
+  const detail = lead === undefined ? null : (running ?? margin);
+  const text = fitLine(
+    lead === undefined ? summary : votesPart(model, lead),
+    rolling === undefined ? [detail ?? '', ''] : [rollingProgressText(entry.record) ?? ''],
+    [gap?.label ?? ''],
+    [severityCountsText(own)],
+    otherAlarmsPart(counted.length - own.length),
+    demo,
   );
+  const status = [
+    ...demo,
+    clusterDisplayName(model, entry),
+    running ?? context.quorum.label,
+    rollingProgressText(entry.record),
+    gap?.label,
+    severityCountsText(counted),
+  ];
+  const icon =
+    rolling !== undefined ? 'sync' : isAllSimulated(model) ? 'beaker' : (gap ?? context.quorum).icon;
+  return {
+    icon: counted.length > 0 && icon !== 'beaker' ? 'warning' : icon,
+    text,
+    accessibleLabel: statusBarMessages.accessibleQuorum({ status: status.filter(Boolean).join(', ') }),
+    target:
+      rolling === undefined
+        ? overviewTarget(lead ?? weakest)
+        : { command: 'proxbox.rollingUpdate.open', argument: entry.id },
+    nextTickMs: null,
+  };
+}
+
+function weakestCluster(clusters: readonly ShownCluster[]): ShownCluster | undefined {
+  return [...clusters].sort((a, b) => marginRank(a.context) - marginRank(b.context))[0];
 }
 
 /** Sorts clusters by spare votes. An unknown margin comes first, and standalone nodes come last. */
-function marginRank({ cluster }: ClusterContext): number {
+function marginRank(context: ClusterContext): number {
+  const { cluster } = context;
   const { state, margin } = cluster.quorum;
   if (cluster.onlyMyGuests) return Number.POSITIVE_INFINITY;
-  return state === 'standalone' ? Number.MAX_VALUE : (margin ?? -1);
+  return state === 'standalone' ? Number.MAX_VALUE : ((hasCurrentQuorum(context) ? margin : null) ?? -1);
 }
 
 /** Returns the name of a cluster or server that is still loading for the first time. */
-function loadingName(
-  model: FleetModel,
-  contexts: readonly {
-    readonly entry: ClusterEntry;
-    readonly context: ClusterContext;
-  }[],
-): string | null {
+function loadingName(model: FleetModel, contexts: readonly ShownCluster[]): string | null {
   const cluster = contexts.find(({ context }) => context.staleReason === 'neverLoaded');
   if (cluster !== undefined) return clusterDisplayName(model, cluster.entry);
   const server = model.connections.find(({ connection }) => {
@@ -357,7 +383,7 @@ function tooltipRow(model: FleetModel, clusterId: string, nowMs: number): string
     isStandalone
       ? '–'
       : escapeMarkdown(model.failureTolerance(clusterId)?.shortBadge ?? commonMessages.checking(), 80),
-    escapeMarkdown(stateText(context.fencing, nowMs)),
+    escapeMarkdown(stateText(masterTakeoverState(model, entry) ?? context.fencing, nowMs)),
     reportingNodeText(record),
     readAtMs === null ? statusBarMessages.never() : formatAge(nowMs - readAtMs),
   ];

@@ -3,7 +3,13 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Texts of the status bar item and its tooltip. */
 export const statusBarMessages = defineMessages('statusBar', {
   moreAlarms: '{count} more {count:alarm|alarms}',
-  quorumAtRisk: 'quorum at risk',
+  votes: '{name} {votes}/{expected}',
+  quorateWithoutVotes: '{name} quorate',
+  minimumDown: '{count}+ down',
+  guestsUnknown: 'guests not checked',
+  guestsUnknownShort: '? down',
+  otherAlarms: '+{count} {count:alarm|alarms}',
+  otherAlarmsShort: '+{count}',
   demo: 'Demo',
   loading: 'Checking {name}…',
   noClusters: 'No clusters',

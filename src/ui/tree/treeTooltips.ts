@@ -294,7 +294,13 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
     [haFieldMessages.watchdog(), watchdogState(node.lrm?.watchdog).explanation],
     [
       treeTooltipMessages.maintenance(),
-      drain === undefined ? undefined : (drainStatusText(drain, node.name) ?? undefined),
+      drain === undefined
+        ? undefined
+        : (drainStatusText(
+            drain,
+            node.name,
+            model.index(model.clusterIdOf(id) ?? '').activeGuestCountOn(node.name),
+          ) ?? undefined),
     ],
     [clusterLabelMessages.haResources(), index.resourcesOn(node.name).size],
     [commonMessages.guests(), guestCountCell(model, clusterId, node.name).text],

@@ -137,7 +137,7 @@ export const guestKinds = {
     outageRole: 'independent',
     inputs: { ...guestInputs, isKnown: ({ cluster }) => cluster.taskListError === null },
     escalates: true,
-    isUrgentWarning: true,
+    isPastEvent: true,
     notification: { kind: 'resource', settleMs: 0 },
   },
   guestDiskMissing: {

@@ -144,6 +144,8 @@ export interface AlarmKindDefinition extends ProblemDescription {
    * does not cover.
    */
   readonly escalates?: boolean;
+  /** The alarm reports an event that is over. The status bar only counts it. */
+  readonly isPastEvent?: boolean;
   /** Proxmox reports no start time, so the time it was first seen is shown. */
   readonly usesFirstSeenTime?: boolean;
   /** The alarm turns the status bar yellow even if it is only a warning. */

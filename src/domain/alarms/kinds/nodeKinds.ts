@@ -210,7 +210,7 @@ export const nodeKinds = {
       sections: ['status', 'resources'],
       isKnown: (context, recordId) => wasChecked(context, 'restarts', recordId),
     },
-    isUrgentWarning: true,
+    isPastEvent: true,
     notification: { kind: 'node', settleMs: 0 },
   },
   nodeReturned: {

@@ -7,6 +7,8 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   isolated: 'isolated',
   guestsRunning: '{count} {count:guest|guests} still running',
   noGuestsDown: 'no guests down',
+  guestsDownElsewhere: '{count} {count:guest|guests} down on other nodes',
+  otherGuestsUnknown: 'guests on other nodes not checked',
   guestStatusUnknown: 'guests not checked',
   minimumGuestsDown: 'at least {count} {count:guest|guests} down',
   guestsUnknown: '{count} {count:guest|guests} not checked',
