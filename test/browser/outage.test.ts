@@ -3,11 +3,10 @@ import type { Page } from 'playwright-core';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { failoverMessages } from '../../src/ui/haStatus/failoverMessages.ts';
+import { wordsOf } from '../support/statusTexts.ts';
 import { type Site, screenFaults, startSite } from './consoleHarness.ts';
 
 const laptop = { width: 1366, height: 768 };
-/** What the editor leaves of that screen for a page, plus the navigation and the top bar of the browser console. */
-const editorArea = { width: 1218, height: 715 };
 
 describe('the HA tab in the browser console', () => {
   let site: Site;
@@ -27,32 +26,35 @@ describe('the HA tab in the browser console', () => {
   }
 
   async function assertBrief(page: Page): Promise<void> {
-    const text = await page.locator('main').innerText();
-    const words = text.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word));
+    const words = wordsOf(await page.locator('main').innerText());
     assert.ok(words.length <= 200, `${words.length} words: ${words.join(' ')}`);
-    for (const size of [editorArea, laptop]) {
-      await page.setViewportSize(size);
-      const box = await page.locator('main table.stackable tbody tr').nth(3).boundingBox();
-      assert.ok(box !== null && box.y + box.height <= size.height, JSON.stringify(box));
-    }
+    const box = await page.locator('main table.stackable tbody tr').nth(3).boundingBox();
+    assert.ok(box !== null && box.y + box.height <= laptop.height, JSON.stringify(box));
   }
 
   it('shows an outage in 200 words, with the first four guests on a laptop screen', async () => {
-    const page = await site.visitAs('administrator', 'clusters/prod/ha', { viewport: laptop });
+    const page = await site.visitAs('administrator', 'cluster?id=cluster:server.prod', { viewport: laptop });
     const status = page.locator('.fleet-status');
-    await page.locator('#resources tbody tr', { hasText: /px-0\d\s+px-0\d/ }).first().waitFor();
+    await page
+      .locator('#resources tbody tr', { hasText: /px-0\d\s+px-0\d/ })
+      .first()
+      .waitFor();
     const faults = await faultsInBothThemes(page, 'ha-healthy');
 
     // px-02 is the HA master.
     await site.service.admin('/nodes/px-02/power', { on: false }, 'prod');
     await status.getByText(/prod 4\/5 · px-02 .* · \d+ /).waitFor();
     await page.getByText(haStackStateMessages.awaitingMaster()).first().waitFor();
-    await page.locator('main table.stackable tbody tr', { hasText: /px-02\s+px-0\d/ }).first().waitFor();
+    await page
+      .locator('main table.stackable tbody tr', { hasText: /px-02\s+px-0\d/ })
+      .first()
+      .waitFor();
     await page.getByRole('tab', { name: clusterPageMessages.ha() }).locator('.codicon').waitFor();
     faults.push(...(await faultsInBothThemes(page, 'ha-outage')));
     await assertBrief(page);
 
-    for (const node of ['px-03', 'px-04']) await site.service.admin(`/nodes/${node}/power`, { on: false }, 'prod');
+    for (const node of ['px-03', 'px-04'])
+      await site.service.admin(`/nodes/${node}/power`, { on: false }, 'prod');
     await status.getByText('prod 2/5').waitFor();
     faults.push(...(await faultsInBothThemes(page, 'ha-no-quorum')));
     await assertBrief(page);

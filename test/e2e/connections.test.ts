@@ -17,6 +17,7 @@ import { changeTextMessages } from '../../src/ui/changes/changeTextMessages.ts';
 import { planPageMessages } from '../../src/ui/plans/planPageMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
+import { votesOf } from '../support/statusTexts.ts';
 import { describeNamesakes } from './namesakeTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { startWizard } from './support/connectNodes.ts';
@@ -179,7 +180,7 @@ describe('a connection to Proxmox nodes', function () {
     await tree.waitForRow('lab', (row) => failureLabels.some((label) => row.description.includes(label)));
     await workbench.saveForReview('cluster-down');
     const text = await workbench.statusBarText();
-    assert.doesNotMatch(text, messagePattern(quorumStateMessages.quorate));
+    assert.ok(!text.includes(votesOf('lab')), text);
     simulator.faults.get('lab')?.set({ kind: 'none' });
     await simulator.updateListeners();
     await workbench.runCommand('Proxbox: Refresh Clusters');

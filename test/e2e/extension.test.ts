@@ -13,6 +13,7 @@ import { settingProblemMessages } from '../../src/extension/settings/settingMess
 import { alarmViewMessages } from '../../src/ui/alarms/alarmViewMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
+import { failoverMessages } from '../../src/ui/haStatus/failoverMessages.ts';
 import { historyPageMessages } from '../../src/ui/history/historyPageMessages.ts';
 import { recordedStateMessages } from '../../src/ui/history/recordedStateMessages.ts';
 import { nodePageMessages } from '../../src/ui/node/nodePageMessages.ts';
@@ -23,21 +24,14 @@ import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { offlinePart, votesOf, wordsOf } from '../support/statusTexts.ts';
 import { withVotes } from '../unit/ui/expectedTexts.ts';
 import { testConsoles } from './consoleTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { ContextMenu, closeMenus } from './support/contextMenu.ts';
 import { attemptOptions, waitMs } from './support/locators.ts';
 import { waitForText } from './support/pages.ts';
-import {
-  anyAge,
-  anyCount,
-  guestsDown,
-  inSequence,
-  nodeOffline,
-  withCluster,
-  withImpact,
-} from './support/textPatterns.ts';
+import { anyAge, anyCount, guestsDown, inSequence, nodeOffline, withImpact } from './support/textPatterns.ts';
 import { launchWorkbench, type ThemeName, themes, type Workbench } from './support/workbench.ts';
 
 const demo = { id: 'demo', name: 'Demo', kind: 'demo', enabled: true };
@@ -219,10 +213,25 @@ describe('the extension in a workbench', function () {
     const tree = workbench.tree('Clusters');
     await tree.waitForRow('px-01', (row) => row.description.startsWith(nodeStateMessages.offline()));
     const outage = withImpact(nodeOffline('px-01'), guestsDown);
-    await waitForStatus(withCluster('prod', outage));
+    await waitForStatus(new RegExp(`${votesOf('prod', 4, 5)} · ${offlinePart('px-01')} · \\d`));
     const frame = await workbench.webviewFrame(clusterTab);
     await waitForText(frame, inSequence(outage, messagePattern(stateMessages.checkPowerAndNetwork)));
+    const size = workbench.page.viewportSize() ?? assert.fail();
+    await workbench.page.setViewportSize({ width: 1366, height: 768 });
+    await frame.getByRole('tab', { name: clusterPageMessages.ha() }).click();
+    const fourthGuest = frame
+      .getByRole('table', { name: failoverMessages.title() })
+      .locator('tbody tr')
+      .nth(3);
+    await fourthGuest.waitFor();
+    await frame.evaluate('scrollTo(0, 0)');
     await workbench.saveForReview('plug-pulled');
+    const box = (await fourthGuest.boundingBox()) ?? assert.fail();
+    const statusBar = (await workbench.page.locator('.part.statusbar').boundingBox()) ?? assert.fail();
+    assert.ok(box.y + box.height <= statusBar.y, 'the fourth guest is visible without scrolling');
+    const words = wordsOf(await frame.locator('#app').innerText());
+    assert.ok(words.length <= 200, `${words.length} words: ${words.join(' ')}`);
+    await workbench.page.setViewportSize(size);
   });
 
   it('keeps the outage red after it is acknowledged with a comment, and lists the acknowledgment', async () => {
@@ -238,7 +247,7 @@ describe('the extension in a workbench', function () {
     await workbench.fillInputBox(messagePattern(silenceUiMessages.commentPrompt), comment);
     // The visible text omits the acknowledgment if other alarms take its space.
     await workbench.page.locator('.part.statusbar').getByLabel(acknowledged).first().waitFor();
-    await waitForStatus(withCluster('prod', nodeOffline('px-01')));
+    await waitForStatus(new RegExp(offlinePart('px-01')));
     assert.match(String(await background()), /error-kind/);
     await workbench.page.locator('.statusbar-item[id*="proxbox.quorum"]').click();
     await waitForText(await workbench.webviewFrame(alarmViewMessages.title()), new RegExp(comment));

@@ -61,10 +61,10 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     );
 
   /**
-   * Asserts that each fact appears in the status bar and the page's alarm line, and otherwise only in the cluster's row
-   * and in notifications.
+   * Asserts that each fact appears in the page's alarm line, and otherwise only in the cluster's row, the status bar
+   * and notifications.
    */
-  const assertShownThreeTimes = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
+  const assertShownOnce = async (page: Frame, facts: readonly RegExp[]): Promise<void> => {
     const textOf = async (where: Locator): Promise<string> =>
       (await where.allInnerTexts()).join('\n').replaceAll('\u2060', '');
     const count = async (): Promise<true> => {
@@ -77,7 +77,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       const window = `${editor}\n${await textOf(page.locator('#head, #blocks'))}`;
       for (const fact of facts) {
         // Alarms that remain from earlier incidents state their impact in the same words, with another number.
-        const stated = fact.exec(places[1] ?? '')?.[0] ?? '';
+        const stated = fact.exec(places[2] ?? '')?.[0] ?? '';
         const isImpact = stated.startsWith(', ');
         const counts = [...places, window].map(
           (text) =>
@@ -86,11 +86,16 @@ describe('incidents in a 1024x768 window while another connection is failing', f
             ).length,
         );
         const inRow = Math.min(counts[0] ?? 0, 1);
-        assert.deepEqual(counts, [inRow, 1, 1, 2 + inRow], `${fact} ${counts} times in:\n${window}`);
+        const inStatusBar = Math.min(counts[1] ?? 0, 1);
+        assert.deepEqual(
+          counts,
+          [inRow, inStatusBar, 1, 1 + inStatusBar + inRow],
+          `${fact} ${counts} times in:\n${window}`,
+        );
       }
       return true;
     };
-    await waitUntil('three statements', count, waitMs);
+    await waitUntil('one statement in each place', count, waitMs);
   };
 
   // This test must run first, because a recently reported alarm triggers no second notification.
@@ -146,19 +151,19 @@ describe('incidents in a 1024x768 window while another connection is failing', f
     await workbench.runCommand('View: Close All Editors');
   });
 
-  for (const { title, begin, headline, facts, brief, explanation, end } of incidents) {
+  for (const { title, begin, status, facts, brief, explanation, end } of incidents) {
     it(`shows the condition and impact without a click when ${title}`, async () => {
       const tree = workbench.tree('Clusters');
       await begin(simulator, workbench);
       try {
-        await waitForPlace('the status bar', () => visibleStatusText(workbench), headline);
+        await waitForPlace('the status bar', () => visibleStatusText(workbench), status);
         const name = title.replaceAll(/\W+/g, '-');
         await workbench.saveForReview(`incident-${name}`);
         const tab = clusterPageMessages.tab({ cluster: 'prod' });
         await tree.open('prod', tab);
         const page = await workbench.webviewFrame(tab);
         await page.locator('.map-node').first().waitFor();
-        await assertShownThreeTimes(page, facts);
+        await assertShownOnce(page, facts);
         await workbench.saveForReview(`page-${name}`);
         await page.locator('.banner.one-line a').first().click();
         const alarms = await workbench.webviewFrame(alarmViewMessages.title());
@@ -184,7 +189,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
       }
       await waitUntil(
         'the alarm to end',
-        async () => !headline.test(await visibleStatusText(workbench)),
+        async () => !status.test(await visibleStatusText(workbench)),
         waitMs,
       );
     });

@@ -263,9 +263,11 @@ describe('everyday jobs, started from a row of the tree', function () {
     const maintain = (isOn: boolean) =>
       simulator.world.command('lab', (behavior, nowMs) => behavior.setNodeMaintenance('pve1', isOn, nowMs));
     maintain(true);
-    await expectState('pve1', nodeStateMessages.drained());
+    // HA does not move the guests that it does not manage.
+    const stillRunning = messagePattern(nodeStateMessages.stillRunning, { count: /\d+/ });
+    await clusters().waitForRow('pve1', ({ ariaLabel }) => stillRunning.test(ariaLabel));
     maintain(false);
-    await clusters().waitForRow('pve1', ({ ariaLabel }) => !ariaLabel.includes(nodeStateMessages.drained()));
+    await clusters().waitForRow('pve1', ({ ariaLabel }) => !stillRunning.test(ariaLabel));
   });
 
   it('drains a node after its name is typed, and brings the guests back', async () => {

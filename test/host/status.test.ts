@@ -6,8 +6,9 @@ import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages
 import type { TestApi } from '../../src/extension/extension.ts';
 import { hostMessages } from '../../src/ui/host/hostMessages.ts';
 import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
-import { inOrder, quorateText, startsWith } from '../support/expectedTexts.ts';
+import { inOrder, startsWith } from '../support/expectedTexts.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { statusText, votesOf } from '../support/statusTexts.ts';
 import { access, eventually, setConnections } from './support/access.ts';
 import { connectSimulator, type SimulatorConnection, showSimulator } from './support/simulatorConnection.ts';
 
@@ -50,7 +51,7 @@ describe('the status bar item in a real extension host', () => {
       [],
     );
     // The simulated guests have no backups.
-    await waitForText(startsWith(`$(warning) ${quorateText(3, 1)} · `));
+    await waitForText(startsWith(`$(warning) ${votesOf('lab')} · `));
   });
 
   it('has a name, an accessible label, a tooltip table and a command', () => {
@@ -102,7 +103,7 @@ describe('the status bar item in a real extension host', () => {
     simulator.faults.get('lab')?.set({ kind: 'none' });
     await simulator.updateListeners();
     await parts.services.registry.active.get('status')?.connection.refresh();
-    await waitForText(startsWith(`$(warning) ${quorateText(3)}`));
+    await waitForText(startsWith(`$(warning) ${votesOf('lab')}`));
   });
 
   it('turns red without quorum, and stays red after acknowledgment', async () => {
@@ -113,7 +114,7 @@ describe('the status bar item in a real extension host', () => {
         for (const name of names) behavior.setNodePower(name, on, nowMs);
       });
     setPower(false);
-    await waitForText(startsWith(`$(error) lab: ${quorumAlarmMessages.noQuorum()}`, '1/3'));
+    await waitForText(startsWith(statusText('error', votesOf('lab', 1), quorumAlarmMessages.noQuorum())));
     const background = (): string | undefined => parts.quorumItem.visibleItem?.backgroundColor?.id;
     assert.equal(background(), 'statusBarItem.errorBackground');
     await vscode.commands.executeCommand('proxbox.quorum.acknowledge');

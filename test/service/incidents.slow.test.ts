@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { systemClock } from '../../src/base/clock.ts';
+import { shortAlarmLabel } from '../../src/domain/alarms/alarmKinds.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { capacityAlarmMessages } from '../../src/domain/alarms/rules/capacityAlarmMessages.ts';
 import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
@@ -10,6 +11,7 @@ import { haAlarmMessages } from '../../src/domain/alarms/rules/haAlarmMessages.t
 import { nodeAlarmMessages } from '../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { recoveryMessages } from '../../src/domain/alarms/rules/recoveryMessages.ts';
+import { quorumLossMessages } from '../../src/domain/effective/displayedStateMessages.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { PredictionMonitor } from '../../src/domain/prediction/predictionMonitor.ts';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
@@ -18,9 +20,11 @@ import { predictionMessages } from '../../src/ha/prediction/predictionMessages.t
 import { createCa, createNodeCertificate } from '../../src/simulator/certificate.ts';
 import type { LiveCluster } from '../../src/simulator/world/world.ts';
 import { summarizeQuorum } from '../../src/ui/quorum/quorumSummary.ts';
+import { statusBarMessages } from '../../src/ui/quorum/statusBarMessages.ts';
 import { createFleetTree } from '../../src/ui/tree/fleetTree.ts';
 import { buildError, FakeConnection } from '../support/fleetBuilders.ts';
 import { messagePattern } from '../support/messagePattern.ts';
+import { offlinePart } from '../support/statusTexts.ts';
 import { type Service, startService } from './harness.ts';
 
 /** What a user sees without clicking: the status bar and the row of each cluster. */
@@ -68,8 +72,10 @@ interface Incident {
   readonly stage: (service: Service, live: LiveCluster) => Promise<void> | void;
   /** Whether the incident must exist before the first poll, because that data is read rarely. */
   readonly isPreexisting?: boolean;
-  /** The expected status bar text. */
+  /** The expected status bar text, after its icon. */
   readonly bar: RegExp;
+  /** The alarm's headline in the tooltip. */
+  readonly headline: RegExp;
   readonly hover?: RegExp;
   readonly isOtherBroken?: boolean;
 }
@@ -97,14 +103,19 @@ const nodesOffline = (nodes: string): RegExp =>
     impact: messagePattern(alarmMessages.guestsDown, { count }),
   });
 
-/** Matches a headline that comes first in the status bar, after its icon and optional cluster name. */
-const leading = (headline: RegExp): RegExp =>
-  new RegExp(`^\\$\\([a-z-]+\\) (?:prod: )?${headline.source}`, 's');
+/** Matches a status bar text that begins with the votes of a cluster, followed by these parts. */
+const status = (name: string, votes: RegExp, ...parts: readonly (string | RegExp)[]): RegExp =>
+  new RegExp(
+    `^\\S+ ${[messagePattern(statusBarMessages.votes, { name, votes, expected: count }), ...parts].map((part) => (typeof part === 'string' ? part : part.source)).join(' · ')}`,
+  );
+const down = messagePattern(quorumLossMessages.downCount, { count });
+
 const incidents: readonly Incident[] = [
   {
     title: 'a node is offline',
     stage: power('px-04'),
-    bar: leading(nodesOffline('px-04')),
+    bar: status('prod', /4/, offlinePart('px-04'), down),
+    headline: nodesOffline('px-04'),
     hover: messagePattern(recoveryMessages.unmanaged),
   },
   {
@@ -113,7 +124,8 @@ const incidents: readonly Incident[] = [
       simulator.world.command('prod', (behavior, nowMs) => {
         for (const node of ['px-03', 'px-04', 'px-05']) behavior.setNodeIsolated(node, true, nowMs);
       }),
-    bar: inOrder(
+    bar: status('prod', /[23]/, `(${shortAlarmLabel('quorumLost')}|.*artitioned)`),
+    headline: inOrder(
       /prod: /,
       new RegExp(
         `(?:${messagePattern(quorumAlarmMessages.noQuorumWithVotesAndAge, { votes: /\d\D+5.*?/ }).source}|${messagePattern(quorumStateMessages.split).source})`,
@@ -128,7 +140,8 @@ const incidents: readonly Incident[] = [
       assert.ok(storage !== undefined);
       for (const place of storage.usedBytes.keys()) storage.usedBytes.set(place, storage.totalBytes);
     },
-    bar: inOrder(
+    bar: status('prod', /5/, /.*100%/),
+    headline: inOrder(
       /ceph-vm /,
       messagePattern(capacityAlarmMessages.storageFull, { percent: '100%' }),
       messagePattern(capacityAlarmMessages.guestsAboutToStop, { count }),
@@ -141,7 +154,8 @@ const incidents: readonly Incident[] = [
       assert.ok(guest !== undefined);
       guest.status = 'io-error';
     },
-    bar: inOrder(
+    bar: status('prod', /5/, `(db-01.*|${shortAlarmLabel('guestHalted')})`, down),
+    headline: inOrder(
       /db-01/,
       messagePattern(guestAlarmMessages.ioError),
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
@@ -150,7 +164,8 @@ const incidents: readonly Incident[] = [
   {
     title: 'a cluster cannot be reached',
     stage: (service) => service.fault('prod', { kind: 'down' }),
-    bar: inOrder(
+    bar: status('prod', /\?/, connectivityAlarmMessages.unreachable()),
+    headline: inOrder(
       /prod: /,
       messagePattern(alarmMessages.withAge, {
         condition: connectivityAlarmMessages.unreachable(),
@@ -163,7 +178,8 @@ const incidents: readonly Incident[] = [
     title: 'HA is disarmed',
     stage: ({ simulator }) =>
       simulator.world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
-    bar: inOrder(
+    bar: status('prod', /5/, /HA .*/),
+    headline: inOrder(
       /prod: /,
       new RegExp(
         `(?:${[haAlarmMessages.disarmed, haAlarmMessages.disarming].map((message) => messagePattern(message).source).join('|')})`,
@@ -178,7 +194,8 @@ const incidents: readonly Incident[] = [
       const task = world.tasks.start('px-02', 'vzdump', '', simulator.world.nowMs);
       world.tasks.finish(task, simulator.world.nowMs + 1_000, 'job errors');
     },
-    bar: inOrder(
+    bar: status('prod', /5/, /Backup.*/),
+    headline: inOrder(
       messagePattern(dataProtectionAlarmMessages.backupOnNode, { node: 'px-02' }),
       messagePattern(dataProtectionAlarmMessages.failed),
       messagePattern(dataProtectionAlarmMessages.maxNotBackedUp, { count }),
@@ -187,20 +204,28 @@ const incidents: readonly Incident[] = [
   {
     title: 'two nodes go offline at once',
     stage: power('px-03', 'px-04'),
-    bar: leading(nodesOffline('px-03, px-04')),
+    bar: status(
+      'prod',
+      /3/,
+      `(${offlinePart('px-03, px-04')}|${shortAlarmLabel('nodeLost', { count: 2 })})`,
+      down,
+    ),
+    headline: nodesOffline('px-03'),
   },
   {
     title: 'a node is offline while another connection is broken',
     stage: power('px-04'),
     isOtherBroken: true,
-    bar: leading(nodesOffline('px-04')),
+    bar: status('prod', /4/, offlinePart('px-04'), down),
+    headline: nodesOffline('px-04'),
     hover: inOrder(/Frankfurt: /, messagePattern(failureStateMessages.keyUnavailable)),
   },
   {
     title: 'a recovery is impossible',
     cluster: 'lab',
     stage: power('pve3'),
-    bar: nodesOffline('pve3'),
+    bar: status('lab', /2/, offlinePart('pve3'), down),
+    headline: nodesOffline('pve3'),
     hover: messagePattern(recoveryMessages.notRecoverable, {
       name: 'cad-licence',
       reason: predictionMessages.groupAllowsOnly({ group: 'dongle', nodes: 'pve3' }),
@@ -215,7 +240,8 @@ const incidents: readonly Incident[] = [
       for (const node of world.nodes.values())
         node.certificate = (await createNodeCertificate(authority, node.name, [], -0.5)).cert;
     },
-    bar: inOrder(
+    bar: status('lab', /3/, shortAlarmLabel('certificateExpiry')),
+    headline: inOrder(
       messagePattern(dataProtectionAlarmMessages.certificate, { node: /pve\d/ }),
       messagePattern(dataProtectionAlarmMessages.certificateExpired, { age: '12h' }),
       messagePattern(dataProtectionAlarmMessages.certificateRejected),
@@ -229,6 +255,7 @@ describe('the status bar reports the incident when', () => {
     cluster = 'prod',
     stage,
     bar,
+    headline,
     hover = /./,
     isOtherBroken = false,
     isPreexisting = false,
@@ -247,11 +274,15 @@ describe('the status bar reports the incident when', () => {
         }
         if (!isPreexisting) await begin();
         const untilMs = Date.now() + 45_000;
-        while (!(bar.test(seen.bar) && hover.test(seen.hover)) && Date.now() < untilMs) {
+        while (
+          !(bar.test(seen.bar) && headline.test(seen.hover) && hover.test(seen.hover)) &&
+          Date.now() < untilMs
+        ) {
           await sleep(100);
           seen = ui.read();
         }
         assert.match(seen.bar, bar, seen.rows);
+        assert.match(seen.hover, headline);
         assert.match(seen.hover, hover);
       } finally {
         subscription.dispose();

@@ -9,7 +9,6 @@ import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
 import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
-import { connectivityAlarmMessages } from '../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';
 import { queryTools } from '../../src/domain/tools/queryTools.ts';
@@ -166,7 +165,7 @@ describe('the summary of a cluster', () => {
         ...treeCounts,
         1 +
           sumIn(
-            messagePattern(statusBarMessages.moreAlarms).exec(statusBar.text.split(' · ').at(-1) ?? '')?.[0],
+            messagePattern(statusBarMessages.otherAlarmsShort, { count: /\d+/ }).exec(statusBar.text)?.[0],
           ),
         sumIn(
           overview
@@ -253,6 +252,9 @@ describe('the summary of a cluster', () => {
     assert.ok(down.overview.includes(advisoryMessages.dataNotCurrent()));
     assert.ok(down.cluster.includes(summaryMessages.critical()));
     assert.ok(down.overview.includes(overviewMessages.unknownCount({ count: guestCount })));
-    assert.ok(down.statusBar.text.includes(connectivityAlarmMessages.guestsUnknown({ count: guestCount })));
+    assert.ok(
+      down.statusBar.text.includes(statusBarMessages.guestsUnknown()) ||
+        down.statusBar.text.includes(statusBarMessages.guestsUnknownShort()),
+    );
   });
 });

@@ -35,6 +35,9 @@ describe('countdowns on the HA status page', () => {
   const showAt = async (seconds: number): Promise<void> => {
     const nowMs = builtAtMs + seconds * 1000;
     await shown.post(new HaStatusHarness(model, 'cluster:c0.prod').send(nowMs));
+    for (const summary of await shown.page.locator('#nodes details:not([open]) > summary').all())
+      await summary.click();
+    await row('pve2').waitFor();
   };
   const row = (name: string) => shown.page.locator(`#nodes tr[data-id="node:c0.prod/${name}"]`);
 

@@ -16,6 +16,7 @@ export interface GuestOutage {
 export function countGuestOutage(model: FleetModel, clusterId: string): GuestOutage {
   const down = downGuests(model, clusterId);
   const isCurrent = model.staleReason(clusterId) === null;
+  const sections = model.cluster(clusterId)?.sections;
   const uncertain = new Set(outagesWithoutQuorum(model, clusterId).keys());
   for (const { kind, guests } of isCurrent ? model.alarms.forCluster(clusterId) : [])
     if (alarmKind(kind).hasGuestsDown === true)
@@ -24,7 +25,7 @@ export function countGuestOutage(model: FleetModel, clusterId: string): GuestOut
     down: down.size,
     mayBeDown: [...uncertain].filter((id) => !down.has(id)).length,
     isComplete:
-      (isCurrent || hasLostQuorum(model, clusterId)) &&
-      model.cluster(clusterId)?.sections.resources.state !== 'failed',
+      (isCurrent || (hasLostQuorum(model, clusterId) && sections?.status.state !== 'failed')) &&
+      sections?.resources.state !== 'failed',
   };
 }

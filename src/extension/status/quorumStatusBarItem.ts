@@ -13,7 +13,7 @@ const backgrounds = {
   error: new vscode.ThemeColor('statusBarItem.errorBackground'),
 } as const;
 
-/** The extension's status bar item. It shows the most severe alarm or the worst quorum state of all clusters. */
+/** The extension's status bar item. It shows the votes and the worst problem of one cluster. */
 export class QuorumStatusBarItem implements Disposable {
   readonly #item: vscode.StatusBarItem;
   readonly #model: FleetModel;

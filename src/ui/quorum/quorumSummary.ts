@@ -137,7 +137,9 @@ function withCauseFirst(alarms: readonly Alarm[]): readonly Alarm[] {
 function alarmLabel(fleet: Fleet, nowMs: number): Label | null {
   const { model, clusters, alarms } = fleet;
   const candidates = alarms.filter((alarm) => canBeHeadline(alarm) && isOngoing(alarm));
-  const leading = mergeLeadingAlarms(withCauseFirst(candidates.sort((a, b) => headlineRank(a) - headlineRank(b))));
+  const leading = mergeLeadingAlarms(
+    withCauseFirst(candidates.sort((a, b) => headlineRank(a) - headlineRank(b))),
+  );
   if (leading === null) return null;
   const { alarm, count } = leading;
   const lead = clusters.find(({ entry }) => entry.id === alarm.clusterId) ?? weakestCluster(clusters);
@@ -241,9 +243,8 @@ function quietLabel({ model, clusters, alarms, demo }: Fleet): Label {
   const own = counted.filter(({ clusterId }) => lead === undefined || clusterId === lead.entry.id);
   const { entry, context } = lead ?? weakest;
   const isStandalone = entry.record.quorum.state === 'standalone';
-  const running = isStandalone
-    ? statusBarMessages.guestsRunning({ count: clusterStats(model, entry, context).guests.running })
-    : null;
+  const guests = isStandalone ? clusterStats(model, entry, context).guests : null;
+  const running = guests === null ? null : statusBarMessages.guestsRunning({ count: guests.running });
   const count = monitored.length;
   const summary = isStandalone
     ? statusBarMessages.standaloneNodes({ count })

@@ -296,11 +296,7 @@ function nodeLines(model: FleetModel, node: ClusterNode, clusterId: string): Fac
       treeTooltipMessages.maintenance(),
       drain === undefined
         ? undefined
-        : (drainStatusText(
-            drain,
-            node.name,
-            model.index(model.clusterIdOf(id) ?? '').activeGuestCountOn(node.name),
-          ) ?? undefined),
+        : (drainStatusText(drain, node.name, index.activeGuestCountOn(node.name)) ?? undefined),
     ],
     [clusterLabelMessages.haResources(), index.resourcesOn(node.name).size],
     [commonMessages.guests(), guestCountCell(model, clusterId, node.name).text],

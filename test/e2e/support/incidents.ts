@@ -15,8 +15,10 @@ import { storageStateMessages } from '../../../src/domain/states/storageStateMes
 import { predictionMessages } from '../../../src/ha/prediction/predictionMessages.ts';
 import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
+import { statusBarMessages } from '../../../src/ui/quorum/statusBarMessages.ts';
 import { vmLabel } from '../../support/guestLabels.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
+import { downPart, offlinePart } from '../../support/statusTexts.ts';
 import {
   anyAge,
   anyCount,
@@ -25,7 +27,6 @@ import {
   inSequence,
   nodeOffline,
   withAge,
-  withCluster,
   withImpact,
   withSubject,
 } from './textPatterns.ts';
@@ -40,9 +41,9 @@ type Step = (simulator: Simulator, workbench: Workbench) => unknown;
 export interface Incident {
   readonly title: string;
   readonly begin: Step;
-  /** The headline in the status bar. */
-  readonly headline: RegExp;
-  /** The condition and the impact, each of which may appear at most three times. A row's plain state does not count. */
+  /** The start of the status bar's text. */
+  readonly status: RegExp;
+  /** The condition and the impact, each of which may appear at most twice outside the status bar. A row's plain state does not count. */
   readonly facts: readonly RegExp[];
   /** The text in the cluster's row, if the condition is too long for it. */
   readonly brief?: RegExp;
@@ -124,26 +125,24 @@ const replaceCertificate =
 
 const count = anyCount;
 
-/** The headline and facts of an alarm whose headline consists of a condition and an impact. */
-function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
+/** Matches the votes of prod, followed by these parts. */
+function statusOf(votes: RegExp, ...parts: readonly string[]): RegExp {
+  const lead = messagePattern(statusBarMessages.votes, { name: 'prod', votes, expected: 5 });
+  return new RegExp(`^${[lead.source, ...parts].join(' · ')}`);
+}
+
+/** The facts of an alarm whose headline consists of a condition and an impact. */
+function reportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'facts'> {
   // Matching the impact with its separator excludes the failure tolerance badge, which also counts guests.
-  return { headline: withImpact(condition, impact), facts: [condition, withImpact('', impact)] };
+  return { facts: [condition, withImpact('', impact)] };
 }
 
-/** Like `reportedAs`, for a cluster-wide alarm, whose headline starts with the cluster's name. */
-function clusterReportedAs(condition: RegExp, impact: RegExp): Pick<Incident, 'headline' | 'facts'> {
-  const { headline, facts } = reportedAs(condition, impact);
-  return { headline: withCluster('prod', headline), facts };
-}
-
-/**
- * Like `reportedAs`, for an offline node, whose headline must come first and whose state must not repeat the impact.
- */
-function reportedAsOffline(node: string): Pick<Incident, 'headline' | 'facts'> {
+/** Like `reportedAs`, for an offline node, whose state must not repeat the impact. */
+function reportedAsOffline(node: string): Pick<Incident, 'status' | 'facts'> {
   const detail = messagePattern(nodeStateMessages.unmanagedGuests, { count });
   const repeatedImpact = messagePattern(nodeStateMessages.offlineWithDetail, { state: '', detail });
   return {
-    headline: new RegExp(`^${withImpact(nodeOffline(node), guestsDown).source}`),
+    status: statusOf(/4/, offlinePart(node), '\\d'),
     facts: [nodeOffline(node), anyOf(withImpact('', guestsDown), repeatedImpact)],
   };
 }
@@ -170,6 +169,7 @@ const pinnedGuestStaysDown = messagePattern(recoveryMessages.notRecoverable, {
 export const incidents: readonly Incident[] = [
   {
     title: 'a certificate has expired',
+    status: statusOf(/5/, shortAlarmLabel('certificateExpiry')),
     begin: replaceCertificate(-0.5),
     brief: new RegExp(shortAlarmLabel('certificateExpiry')),
     ...reportedAs(
@@ -181,6 +181,7 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'a guest is paused by an I/O error',
+    status: statusOf(/5/, `(db-01.*|${shortAlarmLabel('guestHalted')})`, downPart(1)),
     begin: setDatabaseStatus('io-error'),
     brief: withSubject('db-01', guestAlarmMessages.ioError()),
     ...reportedAs(
@@ -195,6 +196,7 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'a storage is full',
+    status: statusOf(/5/, '.*100%'),
     begin: fill(1),
     brief: new RegExp(shortAlarmLabel('storageFull', { percent: '100%' })),
     ...reportedAs(storageFull, messagePattern(capacityAlarmMessages.guestsAboutToStop, { count })),
@@ -206,6 +208,7 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'a backup failed',
+    status: statusOf(/5/, `.*${dataProtectionAlarmMessages.failed()}`),
     begin: backUp('job errors', (vmid) => `ERROR: Backup of VM ${vmid} failed - VM is locked (snapshot)`),
     brief: new RegExp(shortAlarmLabel('backupFailed')),
     ...reportedAs(
@@ -220,6 +223,7 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'HA is disarmed',
+    status: statusOf(/5/, 'HA '),
     begin: ({ world }) => world.command('prod', (behavior, nowMs) => behavior.disarm('freeze', nowMs)),
     brief: new RegExp(shortAlarmLabel('haInactive')),
     ...reportedAs(
@@ -234,8 +238,9 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'the cluster is unreachable',
+    status: statusOf(/\?/, connectivityAlarmMessages.unreachable()),
     begin: setReachable(false),
-    ...clusterReportedAs(
+    ...reportedAs(
       anyOf(
         withAge(connectivityAlarmMessages.unreachable()),
         messagePattern(freshnessStateMessages.unreachableSince, { time: /\d+:\d+/ }),
@@ -272,8 +277,9 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'the network is partitioned',
+    status: statusOf(/3/, `(${quorumAlarmMessages.partitioned()}|${shortAlarmLabel('partitioned')})`),
     begin: isolate(true, 'px-04', 'px-05'),
-    ...clusterReportedAs(
+    ...reportedAs(
       anyOf(withAge(quorumAlarmMessages.partitioned()), messagePattern(quorumAlarmMessages.partitioned)),
       messagePattern(quorumAlarmMessages.guestsIsolated, { count }),
     ),
@@ -286,8 +292,9 @@ export const incidents: readonly Incident[] = [
   },
   {
     title: 'quorum is lost',
+    status: statusOf(/2/, shortAlarmLabel('quorumLost')),
     begin: power(false, 'px-03', 'px-04', 'px-05'),
-    ...clusterReportedAs(
+    ...reportedAs(
       messagePattern(quorumAlarmMessages.noQuorumWithVotesAndAge, {
         age: anyAge,
         votes: messagePattern(quorumStateMessages.votesOfExpected, { votes: count, expected: 5 }),

@@ -542,6 +542,14 @@ describe('a drain in the tree', () => {
     assert.equal(label(), nodeStateMessages.draining({ count: 1 }));
     connection.change({ resources: [service(103, 'pve3', { crmState: 'stopped' })] });
     await clock.advance(250);
+    assert.equal(label(), nodeStateMessages.stillRunning({ count: 1 }));
+    connection.change({
+      clusters: model.clusters().map(({ record }) => ({ ...record })),
+      guests: [...model.index('cluster:c0.prod').guestsOn('pve3')]
+        .flatMap((id) => model.guest(id) ?? [])
+        .map((guest) => ({ ...guest, status: 'stopped' })),
+    });
+    await clock.advance(250);
     assert.equal(label(), nodeStateMessages.drained());
     connection.change({ resources: [service(103, 'pve3', { crmState: null })] });
     await clock.advance(250);

@@ -108,9 +108,13 @@ describe('the maintenance report', () => {
       drainStatusMessages.remainingUnknown(),
     );
     const statusText = (state: DrainProgress['state']): string | null =>
-      drainStatusText(drain({ state }), 'pve3');
+      drainStatusText(drain({ state }), 'pve3', 0);
     assert.equal(statusText('inUse'), null);
     assert.equal(statusText('drained'), drainStatusMessages.drained({ node: 'pve3' }));
+    assert.equal(
+      drainStatusText(drain({ state: 'drained' }), 'pve3', 1),
+      drainStatusMessages.stillRunning({ node: 'pve3', count: 1 }),
+    );
     assert.equal(statusText('poweredOff'), drainStatusMessages.poweredOff({ node: 'pve3' }));
     assert.equal(statusText('failed'), drainStatusMessages.offlineBeforeDrained({ node: 'pve3', count: 5 }));
     assert.equal(statusText('unknown'), drainStatusMessages.unknown({ node: 'pve3' }));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { summarizeQuorum } from '../../../src/ui/quorum/quorumSummary.ts';
+import { statusBarMessages } from '../../../src/ui/quorum/statusBarMessages.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import {
   buildError,
@@ -7,8 +8,9 @@ import {
   builtAtMs,
   type ClusterOverrides,
 } from '../../support/fleetBuilders.ts';
+import { downPart, offlinePart } from '../../support/statusTexts.ts';
 import { openNotificationFixture } from '../domain/notifications/support.ts';
-import { assertIncludes, offlineHeadline } from './expectedTexts.ts';
+import { assertIncludes } from './expectedTexts.ts';
 
 /** Returns what the UI shows after a node with nine HA guests fails. */
 async function watchLoss(sections: NonNullable<ClusterOverrides['sections']>) {
@@ -36,11 +38,14 @@ describe('a cluster whose guest list fails to load', () => {
     const error = buildError({ code: 'timeout', sinceMs: builtAtMs });
     const usual = await watchLoss({});
     assert.equal(usual.notices.length, 1);
-    assertIncludes(usual.statusBar, offlineHeadline('pve4', 11, { age: '10s' }));
+    assertIncludes(usual.statusBar, `${offlinePart('pve4')} · ${downPart(11)}`);
     assert.ok(usual.badge > 0);
     const failing = await watchLoss({ resources: { state: 'failed', readAtMs: builtAtMs, error } });
     assert.deepEqual(failing.notices, usual.notices);
-    assertIncludes(failing.statusBar, usual.statusBar);
+    assertIncludes(
+      failing.statusBar,
+      `${offlinePart('pve4')} · ${statusBarMessages.minimumDown({ count: 11 })}`,
+    );
     assert.equal(failing.badge, usual.badge + 1, 'the guest list has an alarm of its own');
   });
 });

@@ -1,24 +1,22 @@
 import assert from 'node:assert/strict';
 import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { FleetModel, type ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
-import { quorumState } from '../../../../src/domain/states/quorumStates.ts';
 import { labelMessages } from '../../../../src/domain/text/labelMessages.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { createFleetTree } from '../../../../src/ui/tree/fleetTree.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import {
-  buildCluster,
   buildFleet,
   buildNode,
   buildOfflineNode,
-  buildQuorum,
   buildResource,
   builtAtMs,
   FakeConnection,
 } from '../../../support/fleetBuilders.ts';
 import { searchFleet } from '../../../support/searchFleet.ts';
-import { headline, offlineHeadline } from '../expectedText.ts';
+import { downPart, offlinePart, statusText, votesOf } from '../../../support/statusTexts.ts';
+import { headline } from '../expectedText.ts';
 
 const lost = { nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)] };
 const demoProd = `prod (${labelMessages.demoCluster()})`;
@@ -61,7 +59,7 @@ describe('simulated clusters', () => {
     const { show, demo, own } = open(broken);
     assert.deepEqual(show(demo, own), {
       labels: ['prod', demoProd],
-      bar: `$(error) ${headline('VM 101 (guest-101)', guestAlarmMessages.inError(), guestAlarmMessages.inErrorImpact())}`,
+      bar: statusText('error', votesOf('prod'), headline('guest-101', guestAlarmMessages.inError())),
       badge: 1,
     });
   });
@@ -74,10 +72,9 @@ describe('simulated clusters', () => {
 
   it('do not hide that the real clusters are healthy', () => {
     const { show, demo, own } = open(buildFleet('lab'));
-    const quorate = quorumState(buildQuorum(), buildCluster());
     assert.deepEqual(show(demo, own), {
       labels: ['lab', demoProd],
-      bar: `$(pass) ${quorate.label}`,
+      bar: statusText('pass', votesOf('lab')),
       badge: 0,
     });
   });
@@ -86,6 +83,15 @@ describe('simulated clusters', () => {
     const { show, demo } = open(null);
     const { labels, bar, badge } = show(demo);
     assert.deepEqual([labels, badge], [['prod'], 1]);
-    assert.equal(bar, `$(debug-disconnect) ${offlineHeadline('pve2', 1, 0)} · ${statusBarMessages.demo()}`);
+    assert.equal(
+      bar,
+      statusText(
+        'debug-disconnect',
+        votesOf('prod'),
+        offlinePart('pve2'),
+        downPart(1),
+        statusBarMessages.demo(),
+      ),
+    );
   });
 });

@@ -44,6 +44,26 @@ const nineRestartAt = (atMs: number) =>
   });
 const unmanagedStayDown = recoveryMessages.unmanaged({ count: 2, names: 'guest-201, guest-202' });
 
+describe('the cooldown of critical notifications', () => {
+  it('delays a second failure of the same node, but not the failure of another one', async () => {
+    const fixture = await openNotificationFixture();
+    const fail = async (name: string): Promise<string[]> => {
+      fixture.change({}, { nodes: [buildOfflineNode(name, fixture.clock.now())] });
+      await fixture.advance(20_000);
+      return fixture.takeNotifications().map(({ transition }) => transition);
+    };
+    await fixture.advance(minute);
+    assert.deepEqual(await fail('pve2'), ['nodeLost']);
+    fixture.change({}, { nodes: [buildNode('pve2')] });
+    await fixture.advance(3 * minute);
+    assert.deepEqual(await fail('pve3'), ['nodeLost']);
+    assert.deepEqual(await fail('pve2'), []);
+    await fixture.advance(7 * minute);
+    assert.match(fixture.texts().join(), /pve2/);
+    fixture.close();
+  });
+});
+
 describe('quorum notifications', () => {
   it('report a loss of quorum once, and its return with the duration of the outage', async () => {
     const fixture = await openNotificationFixture();
@@ -436,7 +456,7 @@ describe('HA resource notifications', () => {
   const inError = (vmid: number): FleetRecords['resources'][number] =>
     buildResource(vmid, { node: 'pve4', state: 'error', crmState: 'error' });
 
-  it('report the first error with a link to its guest, and later ones together after ten minutes', async () => {
+  it('report the first error with a link to its guest, and errors of other guests at once and together', async () => {
     const fixture = await openNotificationFixture();
     fixture.change({}, { resources: [inError(101)] });
     await fixture.advance(10_000);
@@ -451,9 +471,7 @@ describe('HA resource notifications', () => {
       argument: 'guest:c0.prod/101',
     });
     fixture.change({}, { resources: [102, 103, 104, 105].map(inError) });
-    await fixture.advance(5 * minute);
-    assert.deepEqual(fixture.texts(), []);
-    await fixture.advance(6 * minute);
+    await fixture.advance(10_000);
     const names = formatNameList(
       [102, 103, 104, 105].map((vmid) => `VM ${vmid} (guest-${vmid})`),
       3,

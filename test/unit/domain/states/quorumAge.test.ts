@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import type { Section } from '../../../../src/contract/model/cluster.ts';
+import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
 import { pageBanners } from '../../../../src/ui/banners/pageBanners.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
-import { inOrder } from '../../../support/expectedTexts.ts';
+import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { buildError, buildFleet, builtAtMs, type ClusterOverrides } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
+import { statusText, votesOf } from '../../../support/statusTexts.ts';
 import { onlyConnection, openModel } from '../../ui/support.ts';
-import { headline, noQuorumHeadline } from '../expectedText.ts';
+import { noQuorumHeadline } from '../expectedText.ts';
 
 /** Three minutes after the last complete update. One list keeps failing, and the others are polled every 5s. */
 const nowMs = builtAtMs + 180_000;
@@ -20,16 +22,12 @@ const oneListFails: ClusterOverrides['freshness'] = { consecutiveFailures: 20, e
 const lost = { state: 'notQuorate', votes: 1, margin: -1 } as const;
 const inProd = (text: string) => alarmMessages.withCluster({ cluster: 'prod', headline: text });
 const noQuorum = inProd(noQuorumHeadline(1, 3, 3));
-const unreachable = inOrder(
-  inProd(
-    headline(
-      null,
-      connectivityAlarmMessages.unreachable(),
-      connectivityAlarmMessages.guestsUnknown({ count: 3 }),
-      180_000,
-    ),
-  ),
-  /$/,
+const noQuorumStatus = statusText('error', votesOf('prod', 1), shortAlarmLabel('quorumLost'));
+const unreachable = statusText(
+  'debug-disconnect',
+  votesOf('prod', '?'),
+  connectivityAlarmMessages.unreachable(),
+  statusBarMessages.guestsUnknown(),
 );
 
 function read(overrides: ClusterOverrides) {
@@ -51,7 +49,7 @@ describe('age of the quorum status', () => {
       quorum: lost,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.equal(bar.text, `$(error) ${noQuorum}`);
+    assert.equal(bar.text, `${noQuorumStatus} · ${statusBarMessages.guestsUnknown()}`);
     assert.equal(bar.background, 'error');
     assert.equal(context?.staleReason, 'noQuorum');
     assert.deepEqual(
@@ -68,7 +66,15 @@ describe('age of the quorum status', () => {
       sections: { status: current, haStatus: current, resources: old },
     });
     const partitioned = inProd(quorumAlarmMessages.partitioned());
-    assert.equal(bar.text, `$(error) ${partitioned}`);
+    assert.equal(
+      bar.text,
+      statusText(
+        'error',
+        votesOf('prod'),
+        quorumAlarmMessages.partitioned(),
+        statusBarMessages.guestsUnknownShort(),
+      ),
+    );
     assert.equal(context?.staleReason, 'stale');
     assert.ok(banners.includes(partitioned), banners.join());
   });
@@ -83,7 +89,7 @@ describe('age of the quorum status', () => {
         quorum: lost,
         sections: { status: current, haStatus: { ...old, readAtMs: null }, resources: old },
       });
-      assert.ok(bar.text.startsWith(`$(error) ${noQuorum}`), bar.text);
+      assert.ok(bar.text.startsWith(noQuorumStatus), bar.text);
     }
   });
 
@@ -93,7 +99,7 @@ describe('age of the quorum status', () => {
       quorum: lost,
       sections: { status: old, haStatus: old },
     });
-    assert.match(bar.text, unreachable);
+    assert.equal(bar.text, unreachable);
   });
 
   it('does not let a recent healthy quorum make stale data current', () => {
@@ -101,7 +107,7 @@ describe('age of the quorum status', () => {
       freshness: oneListFails,
       sections: { status: current, haStatus: current, resources: old },
     });
-    assert.match(bar.text, unreachable);
+    assert.equal(bar.text, unreachable);
     assert.equal(context?.staleReason, 'stale');
   });
 
@@ -125,6 +131,6 @@ describe('age of the quorum status', () => {
       kind: 'halted',
       error: buildError({ code: 'unauthorized' }),
     });
-    assert.ok(summarizeQuorum(model, nowMs).text.startsWith(`$(error) ${noQuorum}`));
+    assert.ok(summarizeQuorum(model, nowMs).text.startsWith(noQuorumStatus));
   });
 });

@@ -116,7 +116,7 @@ describe('the cluster page', () => {
     assert.ok(!fixture.model.alarms.forCluster(prod).some(({ kind }) => kind.startsWith('ceph')));
     assert.deepEqual(
       build().tabs?.options.flatMap(({ value, tone }) => (tone === undefined ? [] : `${value} ${tone}`)),
-      ['nodes fail', 'guests fail', 'storage warn'],
+      ['nodes fail', 'guests fail', 'ha fail', 'storage warn'],
     );
   });
 

@@ -257,7 +257,7 @@ describe('the Overview', () => {
       buildSite('b', { storageRatio: 0.93 }),
     );
     const { text } = summarizeQuorum(model, builtAtMs);
-    assert.ok(text.endsWith(statusBarMessages.moreAlarms({ count: 1 })), text);
+    assert.ok(text.endsWith(statusBarMessages.otherAlarmsShort({ count: 1 })), text);
   });
 
   it('says in the status bar that the first checks are running', () => {

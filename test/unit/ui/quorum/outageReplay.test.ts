@@ -49,7 +49,6 @@ describe('a replayed outage', () => {
       truths.push({ votes, down: expected.filter((guest) => !isRunning(cluster, guest)).length });
       const recent = truths.slice(-lagPolls);
       const text = summarizeQuorum(model, cluster.clock.now()).text.replace(/^\S+ /, '');
-      if (process.env.SHOW) console.log(JSON.stringify(truths.at(-1)), text);
       const shown = /^sim ([\d?])\/3/.exec(text)?.[1] ?? 'none';
       shownVotes.add(shown);
       const [least, most] = claimedDown(text);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
-import { defaultTimedText, formatTimedText } from '../../../../src/contract/timedText.ts';
-import { alarmMessages, alarmStatusMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
+import { alarmStatusMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { countedAlarms } from '../../../../src/domain/alarms/alarmProminence.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
-import { dataProtectionAlarmMessages } from '../../../../src/domain/alarms/rules/dataProtectionAlarmMessages.ts';
-import { guestAlarmMessages } from '../../../../src/domain/alarms/rules/guestAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/rules/haAlarmMessages.ts';
+import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
 import { failureStateMessages } from '../../../../src/domain/states/failureStateMessages.ts';
 import { quorumStateMessages } from '../../../../src/domain/states/quorumStateMessages.ts';
@@ -15,6 +15,7 @@ import type { ConnectionState } from '../../../../src/domain/store/fleetSource.t
 import { summaryMessages } from '../../../../src/domain/summary/summaryMessages.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
+import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
 import {
   buildCluster,
   buildError,
@@ -29,14 +30,8 @@ import {
   joinFleets,
 } from '../../../support/fleetBuilders.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import {
-  assertIncludes,
-  assertStartsWith,
-  facts,
-  headline,
-  offlineHeadline,
-  quorateLabel,
-} from '../expectedTexts.ts';
+import { downPart, offlinePart, statusText, votesOf } from '../../../support/statusTexts.ts';
+import { assertIncludes, assertStartsWith, headline } from '../expectedTexts.ts';
 import { onlyConnection, openModel } from '../support.ts';
 
 const fleets = (...list: [string, ClusterOverrides?][]) =>
@@ -65,10 +60,7 @@ const waiting = (overrides: Parameters<typeof buildError>[0] = {}): ConnectionSt
   retryAtMs: builtAtMs + 252_000,
 });
 
-const twoClusters = (name: string, margin: string): string =>
-  facts(statusBarMessages.clusterCount({ count: 2 }), `${name}: ${margin}`);
-const guestsUnknown = { cluster: 'prod', impact: connectivityAlarmMessages.guestsUnknown({ count: 3 }) };
-const notMonitored = { cluster: 'server', impact: connectivityAlarmMessages.clustersNotMonitored() };
+const ofServer = (condition: string): string => headline(condition, { cluster: 'server' });
 
 describe('quorum in the status bar', () => {
   const lost = {
@@ -79,10 +71,10 @@ describe('quorum in the status bar', () => {
     [
       'one healthy cluster',
       () => summarize(buildFleet('prod', { quorum: { approximate: false } })),
-      `$(pass) ${quorateLabel()}`,
+      statusText('pass', votesOf('prod')),
       'none',
     ],
-    ['calculated votes', () => summarize(buildFleet()), `$(pass) ${quorateLabel()}`, 'none'],
+    ['calculated votes', () => summarize(buildFleet()), statusText('pass', votesOf('prod')), 'none'],
     [
       'several healthy clusters',
       () => summarize(fleets(['prod'], ['lab', { quorum: { margin: 2 } }])),
@@ -92,49 +84,49 @@ describe('quorum in the status bar', () => {
     [
       'a demo cluster',
       () => summarize(buildFleet(), { kind: 'demo' }),
-      `$(beaker) ${facts(statusBarMessages.demo(), quorateLabel())}`,
+      statusText('beaker', votesOf('prod'), statusBarMessages.demo()),
       'none',
     ],
     [
       'a standalone node',
       () => summarize(buildFleet('edge', { mode: 'standalone', quorum: { state: 'standalone' } })),
-      `$(server) edge: ${statusBarMessages.guestsRunning({ count: 3 })}`,
+      statusText('server', 'edge', statusBarMessages.guestsRunning({ count: 3 })),
       'none',
     ],
     [
       'a two-node cluster',
       () => summarize(buildFleet('lab', small)),
-      `$(info) ${quorateLabel(2, 0)}`,
+      statusText('info', votesOf('lab', 2, 2), marginText(0)),
       'none',
     ],
     [
       'a two-node cluster among others',
       () => summarize(fleets(['prod'], ['lab', small])),
-      `$(info) ${twoClusters('lab', quorumStateMessages.noMargin())}`,
+      statusText('info', votesOf('lab', 2, 2), marginText(0)),
       'none',
     ],
     [
       'an unknown margin among others',
       () => summarize(fleets(['prod'], ['lab', { quorum: { votes: null, margin: null } }])),
-      `$(info) ${twoClusters('lab', quorumStateMessages.marginUnknown())}`,
+      statusText('info', statusBarMessages.quorateWithoutVotes({ name: 'lab' }), marginText(null)),
       'none',
     ],
     [
       'a cluster without spare votes',
       () => summarize(fleets(['prod', noVoteMargin], ['lab'])),
-      `$(warning) ${twoClusters('prod', marginText(0))}`,
+      statusText('warning', votesOf('prod', 3, 5), marginText(0)),
       'none',
     ],
     [
       'an offline node',
       () => summarize(lost),
-      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '42s' })}`,
+      statusText('debug-disconnect', votesOf('prod'), offlinePart('pve2'), downPart(1)),
       'error',
     ],
     [
       'an offline node a minute later',
       () => summarize(lost, { atMs: 60_000 }),
-      `$(debug-disconnect) ${offlineHeadline('pve2', 1, { age: '1m 42s' })}`,
+      statusText('debug-disconnect', votesOf('prod'), offlinePart('pve2'), downPart(1)),
       'error',
     ],
     [
@@ -144,61 +136,69 @@ describe('quorum in the status bar', () => {
           ...buildFleet(),
           resources: [101, 102].map((id) => buildResource(id, { state: 'error' })),
         }),
-      `$(error) ${headline(guestAlarmMessages.inError(), { subject: 'guest-101, guest-102', impact: guestAlarmMessages.inErrorImpact() })}`,
+      statusText('error', votesOf('prod'), shortAlarmLabel('resourceError')),
       'error',
     ],
     [
       'no quorum',
       () => summarize(fleets(['prod', noQuorum], ['lab', noVoteMargin], ['edge'])),
-      `$(error) ${facts(headline(quorumAlarmMessages.noQuorumWithVotes({ votes: quorumStateMessages.votesOfExpected({ votes: 2, expected: 5 }) }), { cluster: 'prod', impact: alarmMessages.guestsAtRisk({ count: 3 }) }))}`,
+      statusText('error', votesOf('prod', 2, 5), shortAlarmLabel('quorumLost')),
       'error',
     ],
     [
       'a network partition',
       () => summarize(fleets(['prod', { quorum: { state: 'split' } }], ['lab'])),
-      `$(error) ${headline(quorumAlarmMessages.partitioned(), { cluster: 'prod' })}`,
+      statusText(
+        'error',
+        votesOf('prod'),
+        quorumAlarmMessages.partitioned(),
+        statusBarMessages.guestsUnknownShort(),
+      ),
       'error',
     ],
     [
       'unknown quorum',
       () => summarize(fleets(['prod', { quorum: { state: 'unknown' } }], ['lab'])),
-      `$(question) ${headline(connectivityAlarmMessages.quorumUnknown(), guestsUnknown)}`,
-      'error',
-    ],
-    [
-      'how long quorum has been unknown',
-      () =>
-        summarize(
-          buildFleet('prod', {
-            quorum: { state: 'unknown' },
-            sections: { status: { state: 'failed', error: buildError({ sinceMs: builtAtMs - 61_000 }) } },
-          }),
-        ),
-      `$(question) ${headline(connectivityAlarmMessages.quorumUnknown(), { ...guestsUnknown, age: '1m 1s' })}`,
+      statusText(
+        'question',
+        votesOf('prod', '?'),
+        connectivityAlarmMessages.quorumUnknown(),
+        statusBarMessages.guestsUnknownShort(),
+      ),
       'error',
     ],
     [
       'stale data',
       () => summarize(buildFleet(), { atMs: 134_000 }),
-      `$(history) ${headline(connectivityAlarmMessages.noData(), { ...guestsUnknown, age: '2m 14s' })}`,
+      statusText(
+        'history',
+        votesOf('prod', '?'),
+        connectivityAlarmMessages.noData(),
+        statusBarMessages.guestsUnknown(),
+      ),
       'error',
     ],
     [
       'an unreachable server',
       () => summarize(buildFleet(), { state: waiting(), atMs: 134_000 }),
-      `$(debug-disconnect) ${headline(connectivityAlarmMessages.aggregatorUnreachable(), { ...notMonitored, age: '2m 14s' })}`,
+      statusText(
+        'debug-disconnect',
+        votesOf('prod', '?'),
+        connectivityAlarmMessages.aggregatorUnreachable(),
+        statusBarMessages.guestsUnknownShort(),
+      ),
       'error',
     ],
     [
       'a server that has never responded',
       () => summarize(null, { state: waiting({ sinceMs: builtAtMs - 120_000 }) }),
-      `$(debug-disconnect) ${headline(formatTimedText(defaultTimedText(failureStateMessages.unreachable()), '2m'), notMonitored)}`,
+      statusText('debug-disconnect', ofServer(failureStateMessages.unreachable())),
       'warning',
     ],
     [
       'a rejected key',
       () => summarize(null, { state: { kind: 'halted', error: buildError({ code: 'unauthorized' }) } }),
-      `$(key) ${headline(failureStateMessages.keyRejected(), notMonitored)}`,
+      statusText('key', ofServer(failureStateMessages.keyRejected())),
       'error',
     ],
     [
@@ -213,19 +213,29 @@ describe('quorum in the status bar', () => {
             },
           }),
         ),
-      `$(key) ${headline(failureStateMessages.tokenRejected(), guestsUnknown)}`,
+      statusText(
+        'key',
+        votesOf('prod', '?'),
+        failureStateMessages.tokenRejected(),
+        statusBarMessages.guestsUnknownShort(),
+      ),
       'error',
     ],
     [
       'an expired certificate',
       () => summarize(fleets(['prod', { certificateExpiryMs: builtAtMs - 3_600_000 }])),
-      `$(shield) ${headline(dataProtectionAlarmMessages.certificateExpired({ age: '1h' }), { subject: dataProtectionAlarmMessages.certificate({ node: 'pve1' }), impact: dataProtectionAlarmMessages.certificateRejected() })}`,
+      statusText('shield', votesOf('prod'), shortAlarmLabel('certificateExpiry')),
       'error',
     ],
     [
       'a lockout',
       () => summarize(null, { state: waiting({ code: 'lockedOut' }) }),
-      `$(lock) ${headline(failureStateMessages.withRetryTime({ state: failureStateMessages.lockedOut(), duration: '4m 12s' }), notMonitored)}`,
+      statusText(
+        'lock',
+        ofServer(
+          failureStateMessages.withRetryTime({ state: failureStateMessages.lockedOut(), duration: '4m 12s' }),
+        ),
+      ),
       'warning',
     ],
     [
@@ -240,7 +250,7 @@ describe('quorum in the status bar', () => {
             }),
           }),
         ),
-      `$(unlock) ${headline(haAlarmMessages.disarmed(), { cluster: 'prod', age: '12m', impact: haAlarmMessages.noFailover({ count: 2 }) })}`,
+      statusText('unlock', votesOf('prod'), haAlarmMessages.disarmed()),
       'warning',
     ],
     [
@@ -252,7 +262,7 @@ describe('quorum in the status bar', () => {
     [
       'an initial load that takes too long',
       () => summarize(null, { state: { kind: 'connecting', sinceMs: builtAtMs - 11_000 } }),
-      `$(debug-disconnect) ${headline(connectivityAlarmMessages.noResponse(), { cluster: 'server', age: '11s' })}`,
+      statusText('debug-disconnect', ofServer(connectivityAlarmMessages.noResponse())),
       'warning',
     ],
   ];
@@ -260,10 +270,47 @@ describe('quorum in the status bar', () => {
     it(`shows ${title}`, async () => {
       const summary = await build();
       assert.equal(summary.text, text);
+      assert.ok(text.replace(/^\S+ /, '').length < 45);
       assert.equal(summary.background, background);
       assert.equal(summary.visible, true);
     });
   }
+
+  it('shows the votes of a healthy cluster before the failure of another connection', () => {
+    const fixture = openModel({ good: buildFleet('prod'), bad: null });
+    fixture.connections.bad?.setState({ kind: 'halted', error: buildError({ code: 'unauthorized' }) });
+    assert.equal(
+      summarizeQuorum(fixture.model, builtAtMs).text,
+      statusText('key', votesOf('prod'), headline(failureStateMessages.keyRejected(), { cluster: 'bad' })),
+    );
+  });
+
+  it('counts the guests on all offline nodes, and no alarm denies them', async () => {
+    const { model } = openModel({
+      server: { ...lost, nodes: [...lost.nodes, buildOfflineNode('pve9', builtAtMs)] },
+    });
+    assertIncludes(summarizeQuorum(model, builtAtMs).text, downPart(1));
+    assert.deepEqual(
+      model.alarms.all().find(({ subject }) => subject === 'pve9')?.impactMessage,
+      nodeAlarmMessages.guestsDownElsewhere.message({ count: 1 }),
+    );
+  });
+
+  it('only counts a crash that is over', async () => {
+    const cluster = new WatchedCluster({ ha: 9 });
+    await cluster.run(120_000);
+    const { model } = cluster.engine;
+    const count = (): number => countedAlarms(model.alarms.all()).length;
+    const before = count();
+    cluster.command((behavior, nowMs) => behavior.killForMemory(cluster.guests[0]?.vmid ?? 0, nowMs));
+    await cluster.run(180_000);
+    assert.equal(cluster.alarms('guestRestarted').length, 1);
+    assert.partialDeepStrictEqual(summarizeQuorum(model, cluster.clock.now()), {
+      text: statusText('warning', votesOf('sim'), alarmStatusMessages.warning({ count: before + 1 })),
+      background: 'none',
+    });
+    await cluster.dispose();
+  }).timeout(30_000);
 
   it('is hidden without connections and targets Add Connection', async () => {
     const { model } = openModel({});
@@ -317,16 +364,14 @@ describe('quorum in the status bar', () => {
     const first = summary();
     const { alarms } = fixture.model;
     alarms.acknowledgements.add(alarms.all(), 'mira', fixture.clock.now(), { comment: 'PSU [x](command:y)' });
-    assert.deepEqual(
-      [summary().background, summary().text],
-      ['error', facts(first.text, alarmStatusMessages.acknowledgedCount({ count: 1 }))],
-    );
+    assert.deepEqual([summary().background, summary().text], ['error', first.text]);
+    assertIncludes(summary().accessibleLabel, alarmStatusMessages.acknowledgedCount({ count: 1 }));
     assert.match(summary().tooltipMarkdown, /mira.*PSU/);
     assert.ok(!summary().tooltipMarkdown.includes('[x](command:y)'));
     onlyConnection(fixture).change({ guests: [buildGuest(109, { node: 'pve2' })] });
     assert.deepEqual(
       [summary().background, summary().text],
-      ['error', `$(debug-disconnect) ${offlineHeadline('pve2', 2, { age: '42s' })}`],
+      ['error', statusText('debug-disconnect', votesOf('prod'), offlinePart('pve2'), downPart(2))],
     );
   });
 
@@ -342,7 +387,7 @@ describe('quorum in the status bar', () => {
   it('keeps its accessible label while only the elapsed time changes', async () => {
     const first = await summarize(lost);
     const later = await summarize(lost, { atMs: 3_000 });
-    assert.notEqual(later.text, first.text);
+    assert.notEqual(later.tooltipMarkdown, first.tooltipMarkdown);
     assert.equal(later.accessibleLabel, first.accessibleLabel);
   });
 
@@ -416,10 +461,16 @@ describe('quorum in the status bar', () => {
     const fixture = openModel({ server: records });
     onlyConnection(fixture).store.updateServerTime(builtAtMs + 3_720_000, builtAtMs);
     const summary = summarizeQuorum(fixture.model, builtAtMs);
+    assertIncludes(summary.tooltipMarkdown, headline(connectivityAlarmMessages.unreachable(), { age: '2m' }));
     assert.deepEqual(
       [summary.text, summary.background],
       [
-        `$(debug-disconnect) ${headline(connectivityAlarmMessages.unreachable(), { ...guestsUnknown, age: '2m' })}`,
+        statusText(
+          'debug-disconnect',
+          votesOf('prod', '?'),
+          connectivityAlarmMessages.unreachable(),
+          statusBarMessages.guestsUnknown(),
+        ),
         'error',
       ],
     );
@@ -427,17 +478,14 @@ describe('quorum in the status bar', () => {
 
   it('does not show a cluster as healthy while its HA status is incomplete', async () => {
     const unreported = { ...buildFleet('prod'), resources: [buildResource(101, { state: null })] };
-    const incomplete = `$(question) ${headline(connectivityAlarmMessages.haIncomplete(), { cluster: 'prod' })}`;
-    assert.equal(
-      (await summarize(unreported)).text,
-      headline(incomplete, { impact: connectivityAlarmMessages.haResourcesUnknown({ count: 1 }) }),
-    );
+    const incomplete = statusText('question', votesOf('prod'), connectivityAlarmMessages.haIncomplete());
+    assert.equal((await summarize(unreported)).text, incomplete);
     const failed = (sinceMs: number) =>
       buildFleet('prod', { sections: { haResources: { state: 'failed', error: buildError({ sinceMs }) } } });
     assert.equal((await summarize(failed(builtAtMs - 30_000))).text, incomplete);
     assert.equal(
       (await summarize(failed(builtAtMs - 4_000))).text,
-      `$(question) ${facts(quorateLabel(), summaryMessages.unknown())}`,
+      statusText('question', votesOf('prod'), summaryMessages.unknown()),
     );
     const holes = buildFleet('prod', { sections: { haStatus: { droppedRows: 1 } } });
     assert.equal((await summarize(holes)).text, incomplete);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { downGuests } from '../../../../src/domain/effective/downGuests.ts';
 import type { FleetModel } from '../../../../src/domain/fleet/fleetModel.ts';
 import { clusterState } from '../../../../src/domain/summary/clusterState.ts';
 import { alarmBanners } from '../../../../src/ui/banners/alarmBanners.ts';
@@ -19,6 +20,7 @@ import {
   builtAtMs,
   type ClusterOverrides,
 } from '../../../support/fleetBuilders.ts';
+import { downPart } from '../../../support/statusTexts.ts';
 import { openModel } from '../support.ts';
 
 /** Builds a cluster in which each of the offline nodes had the given number of guests. */
@@ -68,7 +70,7 @@ describe('the surfaces that show alarms', () => {
     );
     const { target, text } = summarizeQuorum(model, builtAtMs);
     assert.equal(target.argument, 'cluster:b.prod');
-    assert.ok(text.includes(statusBarMessages.quorumAtRisk()), text);
+    assert.ok(text.includes(downPart(downGuests(model, 'cluster:b.prod').size)), text);
   });
 
   it('keep every color, count and position when alarms are acknowledged one by one', () => {
@@ -99,7 +101,9 @@ describe('the surfaces that show alarms', () => {
     const { model } = openModel({ a: withPausedGuest(withOutages([1])) });
     const row = clusterRow(model, model.clusters()[0] ?? assert.fail(), 'prod', 'none', builtAtMs)?.row;
     assert.equal(row?.alarmCount, 1);
-    assert.ok(!summarizeQuorum(model, builtAtMs).text.includes(statusBarMessages.moreAlarms({ count: 1 })));
+    assert.ok(
+      !summarizeQuorum(model, builtAtMs).text.includes(statusBarMessages.otherAlarmsShort({ count: 1 })),
+    );
   });
 });
 
