@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { haStackStateMessages } from '../../src/domain/states/haStackStateMessages.ts';
 import { clusterPageMessages } from '../../src/ui/cluster/clusterPageMessages.ts';
 import { failoverMessages } from '../../src/ui/haStatus/failoverMessages.ts';
-import { wordsOf } from '../support/statusTexts.ts';
+import { visibleWords } from '../support/visibleWords.ts';
 import { type Site, screenFaults, startSite } from './consoleHarness.ts';
 
 const laptop = { width: 1366, height: 768 };
@@ -26,7 +26,7 @@ describe('the HA tab in the browser console', () => {
   }
 
   async function assertBrief(page: Page): Promise<void> {
-    const words = wordsOf(await page.locator('main').innerText());
+    const words = await visibleWords(page, 'main');
     assert.ok(words.length <= 200, `${words.length} words: ${words.join(' ')}`);
     const box = await page.locator('main table.stackable tbody tr').nth(3).boundingBox();
     assert.ok(box !== null && box.y + box.height <= laptop.height, JSON.stringify(box));
@@ -36,7 +36,7 @@ describe('the HA tab in the browser console', () => {
     const page = await site.visitAs('administrator', 'cluster?id=cluster:server.prod', { viewport: laptop });
     const status = page.locator('.fleet-status');
     await page
-      .locator('#resources tbody tr', { hasText: /px-0\d\s+px-0\d/ })
+      .locator('#resources tbody tr', { hasText: /px-0\d\s*px-0\d/ })
       .first()
       .waitFor();
     const faults = await faultsInBothThemes(page, 'ha-healthy');
@@ -46,10 +46,13 @@ describe('the HA tab in the browser console', () => {
     await status.getByText(/prod 4\/5 · px-02 .* · \d+ /).waitFor();
     await page.getByText(haStackStateMessages.awaitingMaster()).first().waitFor();
     await page
-      .locator('main table.stackable tbody tr', { hasText: /px-02\s+px-0\d/ })
+      .locator('main table.stackable tbody tr', { hasText: /px-02\s*px-0\d/ })
       .first()
       .waitFor();
-    await page.getByRole('tab', { name: clusterPageMessages.ha() }).locator('.codicon').waitFor();
+    await page
+      .getByRole('tab', { name: new RegExp(`^${clusterPageMessages.ha()}`) })
+      .locator('.codicon')
+      .waitFor();
     faults.push(...(await faultsInBothThemes(page, 'ha-outage')));
     await assertBrief(page);
 

@@ -24,8 +24,8 @@ import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { treeMessages } from '../../src/ui/tree/treeMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { offlinePart, votesOf, wordsOf } from '../support/statusTexts.ts';
-import { withVotes } from '../unit/ui/expectedTexts.ts';
+import { offlinePart, votesOf } from '../support/statusTexts.ts';
+import { visibleWords } from '../support/visibleWords.ts';
 import { testConsoles } from './consoleTests.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { ContextMenu, closeMenus } from './support/contextMenu.ts';
@@ -39,7 +39,7 @@ const clusterTab = clusterPageMessages.tab({ cluster: 'prod' });
 const timelineTab = historyPageMessages.tab({
   subtitle: historyPageMessages.subtitle({ scope: 'prod', range: historyPageMessages.lastDay() }),
 });
-const prodQuorum = withVotes(quorumStateMessages.quorate(), 5, 5);
+const prodQuorum = quorumStateMessages.margin({ count: 2 });
 
 describe('the extension in a workbench', function () {
   this.timeout(300_000);
@@ -218,7 +218,7 @@ describe('the extension in a workbench', function () {
     await waitForText(frame, inSequence(outage, messagePattern(stateMessages.checkPowerAndNetwork)));
     const size = workbench.page.viewportSize() ?? assert.fail();
     await workbench.page.setViewportSize({ width: 1366, height: 768 });
-    await frame.getByRole('tab', { name: clusterPageMessages.ha() }).click();
+    await frame.getByRole('tab', { name: new RegExp(`^${clusterPageMessages.ha()}`) }).click();
     const fourthGuest = frame
       .getByRole('table', { name: failoverMessages.title() })
       .locator('tbody tr')
@@ -229,7 +229,7 @@ describe('the extension in a workbench', function () {
     const box = (await fourthGuest.boundingBox()) ?? assert.fail();
     const statusBar = (await workbench.page.locator('.part.statusbar').boundingBox()) ?? assert.fail();
     assert.ok(box.y + box.height <= statusBar.y, 'the fourth guest is visible without scrolling');
-    const words = wordsOf(await frame.locator('#app').innerText());
+    const words = await visibleWords(frame, '#app');
     assert.ok(words.length <= 200, `${words.length} words: ${words.join(' ')}`);
     await workbench.page.setViewportSize(size);
   });

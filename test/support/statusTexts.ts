@@ -19,7 +19,3 @@ export const downPart = (count: number): string => quorumLossMessages.downCount(
 /** Joins the parts after an icon. */
 export const statusText = (icon: string, ...parts: readonly string[]): string =>
   `$(${icon}) ${parts.join(' · ')}`;
-
-/** Counts the words of a screen. */
-export const wordsOf = (text: string): string[] =>
-  text.split(/\s+/).filter((word) => /[\p{L}\p{N}]/u.test(word));

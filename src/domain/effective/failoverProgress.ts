@@ -32,6 +32,8 @@ export interface GuestFailover {
   readonly restart: CountdownMilestone | null;
   /** The reason for the predicted outcome. */
   readonly reason: string | null;
+  /** The age of the replica that it will start from, if it has one. */
+  readonly dataLossSeconds?: number | undefined;
 }
 
 const noPlan = { to: null, restart: null, reason: null } as const;
@@ -104,12 +106,17 @@ function guestsOfOfflineNode(model: FleetModel, entry: ClusterEntry, from: strin
       return state === 'stopped' ? [] : { ...common, stage: 'other', to: node };
     }
     if (resource === undefined) return { ...common, stage: state === 'down' ? 'unmanaged' : 'other' };
-    const { outcome = 'unknown', to = null, reason = null } = outcomes?.get(resource.sid) ?? {};
+    const {
+      outcome = 'unknown',
+      to = null,
+      reason = null,
+      dataLossSeconds,
+    } = outcomes?.get(resource.sid) ?? {};
     // An isolated node can still run the guest.
     if (!isRecoverable(resource) || isFailingOutcome(outcome))
       return { ...common, stage: state === 'down' ? 'staysDown' : 'other', reason };
     const isFenced = resource.state === 'recovery';
     const stage = isFenced ? 'restarting' : isFencing || resource.state === 'fence' ? 'fencing' : 'nodeLost';
-    return { guestId, from, stage, to, restart, reason };
+    return { guestId, from, stage, to, restart, reason, dataLossSeconds };
   });
 }

@@ -1,3 +1,4 @@
+import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { IndexedFields } from './clusterIndex.ts';
 import type { MemberKind } from './health.ts';
 import type { RelatedRecordLookup } from './relatedRecordLookup.ts';
@@ -41,6 +42,12 @@ export class AffectedRecords {
       for (const node of [before?.node, after?.node]) {
         if (node !== null && node !== undefined) this.related.add(model.nodeId(clusterId, node));
       }
+    }
+    if (kind === 'guest' && after?.node != null && before?.status !== after.status) {
+      // The state of a node in maintenance mode counts its running guests.
+      const nodeId = model.nodeId(clusterId, after.node);
+      const node = model.node(nodeId);
+      if (node !== undefined && isInMaintenance(node) === true) this.nodes.add(nodeId);
     }
     if (kind === 'guest' && (before?.inactiveStatus ?? null) !== (after?.inactiveStatus ?? null)) {
       const resourceId = model.resourceIdOf(id);

@@ -1,8 +1,10 @@
+import { nodeAlarmMessages } from '../../domain/alarms/rules/nodeAlarmMessages.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
-import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
+import type { ActionButton, ActionMenu, Banner } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { failoverProgress } from '../../domain/effective/failoverProgress.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
@@ -68,6 +70,7 @@ export function clusterHeader(model: FleetModel, view: ClusterView, tab: Cluster
     healthState(model, entry, context),
     isUnreachable ? { ...context.freshness, sinceMs: null } : context.freshness,
   ];
+  const banners = pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab));
   return {
     tab: messages.tab({ cluster }),
     breadcrumb,
@@ -87,7 +90,7 @@ export function clusterHeader(model: FleetModel, view: ClusterView, tab: Cluster
         ? haStackButtons(model, entry)
         : [],
     ),
-    banners: pageBanners(model, [entry], nowMs, null, false, alarmKindsForBanner(tab)),
+    banners: tab === 'ha' ? withoutListedFacts(model, entry, banners) : banners,
     tiles: clusterTiles(model, view),
     tabs: tabs(
       tab,
@@ -100,6 +103,18 @@ export function clusterHeader(model: FleetModel, view: ClusterView, tab: Cluster
     menuTags: menuTags(model, id),
     summary: alarmAnnouncement(model, [entry]),
   };
+}
+
+/** Omits the explanation of a node's outage, because the HA tab lists what happens to each of its guests. */
+function withoutListedFacts(
+  model: FleetModel,
+  entry: ClusterEntry,
+  banners: readonly Banner[],
+): readonly Banner[] {
+  if (!usesHa(model, entry) || failoverProgress(model, entry).length === 0) return banners;
+  const outages = model.alarms.forCluster(entry.id).filter(({ kind, code }) => kind === 'nodeLost' && code !== nodeAlarmMessages.isolated.code);
+  const isListed = ({ reason }: Banner): boolean => outages.some(({ explanation }) => explanation === reason);
+  return banners.map((banner) => (isListed(banner) ? { ...banner, reason: null } : banner));
 }
 
 /** Builds the header for a cluster that is not loaded, as after a window reload. */

@@ -1,3 +1,4 @@
+import { formatCoarseDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Line, ListRow, PageBlock, Span, StatusMarker } from '../../contract/page.ts';
@@ -21,7 +22,9 @@ import { failoverMessages as messages } from './failoverMessages.ts';
 
 /** The input that shows all affected guests, or only the first ones. */
 export const showAllInput = 'allAffected';
-const maxRows = 5;
+/** How many rows are shown at first. Without a failover, the banner is longer and the rows say less. */
+const maxFailoverRows = 6;
+const maxOtherRows = 4;
 const none = '–';
 
 const columns = [
@@ -43,15 +46,18 @@ export function failoverList(
   guests: readonly GuestFailover[],
 ): PageBlock[] {
   if (guests.length === 0) return [];
-  const rows = (showsAll ? guests : guests.slice(0, maxRows)).map((guest) =>
-    row(model, clusterId, guest, nowMs),
-  );
+  const hasFailover = guests.some(({ to, restart }) => to !== null || restart !== null);
+  const maxRows = hasFailover ? maxFailoverRows : maxOtherRows;
+  const shownColumns = hasFailover ? columns : columns.slice(0, -2);
+  const rows = (showsAll ? guests : guests.slice(0, maxRows))
+    .map((guest) => row(model, clusterId, guest, nowMs))
+    .map((full) => ({ ...full, cells: full.cells.slice(0, shownColumns.length) }));
   const toggle: Span = {
     link: showsAll ? messages.showFewer() : messages.showAll({ count: guests.length }),
     action: { kind: 'input', name: showAllInput, value: '' },
   };
   return [
-    { id: 'failover', kind: 'list', caption: messages.title(), columns, rows, isDense: true },
+    { id: 'failover', kind: 'list', caption: messages.title(), columns: shownColumns, rows, isDense: true },
     ...(guests.length > maxRows ? [{ id: 'failoverToggle', ...text([toggle]) }] : []),
   ];
 }
@@ -61,8 +67,8 @@ function row(model: FleetModel, clusterId: string, failover: GuestFailover, nowM
   const guest = model.guest(id);
   const resource = resourceOfGuest(model, clusterId, id);
   const vmid = Number(id.slice(id.lastIndexOf('/') + 1));
-  const nodeLink = (node: string | null): Line =>
-    node === null ? none : [linkTo(model.nodeId(clusterId, node), nameText(node))];
+  const nodeLink = (node: string | null): Span[] =>
+    node === null ? [none] : [linkTo(model.nodeId(clusterId, node), nameText(node))];
   return {
     id,
     ...(guest && { record: id, menuTags: menuTags(model, id) }),
@@ -70,7 +76,7 @@ function row(model: FleetModel, clusterId: string, failover: GuestFailover, nowM
       guestNameLine(guest ?? { kind: resource?.sid.split(':')[0], vmid, name: resource?.name ?? null }, id),
       stageLine(model, failover, guest === undefined ? model.resourceId(clusterId, resource?.sid ?? '') : id),
       nodeLink(from),
-      nodeLink(to),
+      [...nodeLink(to), ...dataLossNote(failover)],
       restartText(failover, nowMs),
     ],
   };
@@ -93,6 +99,15 @@ function stageLine(model: FleetModel, { stage, reason }: GuestFailover, recordId
   );
   const label = messages.step({ step: position + 1, total: failoverStages.length });
   return [{ statusMarkers, label }, ' ', messages[stage]()];
+}
+
+function dataLossNote({ dataLossSeconds }: GuestFailover): Span[] {
+  if (dataLossSeconds === undefined) return [];
+  const age = formatCoarseDuration(dataLossSeconds * 1000);
+  return [
+    ' ',
+    { coloredText: messages.dataLoss({ age }), tone: 'warn', hint: messages.dataLossExplanation() },
+  ];
 }
 
 function restartText({ restart }: GuestFailover, nowMs: number): string {

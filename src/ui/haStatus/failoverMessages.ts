@@ -18,6 +18,9 @@ export const failoverMessages = defineMessages('failover', {
   staysDown: 'Stays down',
   approximateTime: 'about {time}',
   latestTime: 'by {time}',
+  dataLoss: 'loses {age}',
+  dataLossExplanation:
+    'The guest will start from a replica of this age. Data written since then will be lost.',
   due: 'due',
   showAll: 'Show All {count}',
   showFewer: 'Show Fewer',

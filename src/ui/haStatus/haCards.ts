@@ -12,7 +12,8 @@ import type { MemberKind, Tally } from '../../domain/model/health.ts';
 import type { FailureTolerance } from '../../domain/states/failureTolerance.ts';
 import { tlsState } from '../../domain/states/freshnessStates.ts';
 import { haStackStateMessages } from '../../domain/states/haStackStateMessages.ts';
-import { formatVoteCounts, modeBadge } from '../../domain/states/quorumStates.ts';
+import { quorumStateMessages } from '../../domain/states/quorumStateMessages.ts';
+import { formatVoteCounts, marginText, modeBadge } from '../../domain/states/quorumStates.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { netboxFacts } from '../netbox/netboxFacts.ts';
@@ -119,10 +120,16 @@ function quorumCard(context: ClusterContext): ClusterCard {
   if (quorum.state === 'standalone')
     return { id: 'quorum', title: clusterLabelMessages.quorum(), state: context.quorum, facts: [] };
   const drawnVotes = voteLine(context);
+  const { shortLabel } = context.quorum;
+  const label =
+    quorum.state === 'quorate'
+      ? quorumStateMessages.withMargin({ state: shortLabel, margin: marginText(quorum.margin) })
+      : shortLabel;
   return {
     id: 'quorum',
     title: clusterLabelMessages.quorum(),
-    state: quorum.state === 'quorate' ? context.quorum : withLabel(context.quorum, context.quorum.shortLabel),
+    state:
+      quorum.state === 'quorate' && drawnVotes === null ? context.quorum : withLabel(context.quorum, label),
     facts: [
       {
         label: clusterLabelMessages.votes(),

@@ -544,7 +544,6 @@ describe('a drain in the tree', () => {
     await clock.advance(250);
     assert.equal(label(), nodeStateMessages.stillRunning({ count: 1 }));
     connection.change({
-      clusters: model.clusters().map(({ record }) => ({ ...record })),
       guests: [...model.index('cluster:c0.prod').guestsOn('pve3')]
         .flatMap((id) => model.guest(id) ?? [])
         .map((guest) => ({ ...guest, status: 'stopped' })),
