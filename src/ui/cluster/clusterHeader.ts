@@ -1,9 +1,9 @@
-import { nodeAlarmMessages } from '../../domain/alarms/rules/nodeAlarmMessages.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
 import type { ActionButton, ActionMenu, Banner } from '../../contract/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
+import { nodeAlarmMessages } from '../../domain/alarms/rules/nodeAlarmMessages.ts';
 import { failoverProgress } from '../../domain/effective/failoverProgress.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
@@ -112,7 +112,9 @@ function withoutListedFacts(
   banners: readonly Banner[],
 ): readonly Banner[] {
   if (!usesHa(model, entry) || failoverProgress(model, entry).length === 0) return banners;
-  const outages = model.alarms.forCluster(entry.id).filter(({ kind, code }) => kind === 'nodeLost' && code !== nodeAlarmMessages.isolated.code);
+  const outages = model.alarms
+    .forCluster(entry.id)
+    .filter(({ kind, code }) => kind === 'nodeLost' && code !== nodeAlarmMessages.isolated.code);
   const isListed = ({ reason }: Banner): boolean => outages.some(({ explanation }) => explanation === reason);
   return banners.map((banner) => (isListed(banner) ? { ...banner, reason: null } : banner));
 }

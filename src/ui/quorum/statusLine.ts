@@ -45,7 +45,9 @@ export function guestsPart(model: FleetModel, clusterId: string): Wordings {
       (isComplete && mayBeDown === 0 ? quorumLossMessages.downCount : messages.minimumDown)({ count: down }),
     ];
   if (!isComplete) return [messages.guestsUnknown(), messages.guestsUnknownShort()];
-  return mayBeDown === 0 ? [''] : [quorumLossMessages.mayBeDownCount({ count: mayBeDown }), messages.guestsUnknownShort()];
+  return mayBeDown === 0
+    ? ['']
+    : [quorumLossMessages.mayBeDownCount({ count: mayBeDown }), messages.guestsUnknownShort()];
 }
 
 /**

@@ -7,9 +7,7 @@ import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { haAlarmMessages } from '../../../../src/domain/alarms/rules/haAlarmMessages.ts';
-import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';
-import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumLossMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import type { ModelConnection } from '../../../../src/domain/fleet/fleetModel.ts';
 import { withUnknownBadge } from '../../../../src/domain/states/failureTolerance.ts';
@@ -24,6 +22,7 @@ import { notReportedState, stateView } from '../../../../src/domain/states/state
 import { connectionErrorMessages } from '../../../../src/domain/text/connectionErrorMessages.ts';
 import { predictionMessages } from '../../../../src/ha/prediction/predictionMessages.ts';
 import { bannerMessages } from '../../../../src/ui/banners/bannerMessages.ts';
+import { showAllInput } from '../../../../src/ui/haStatus/failoverList.ts';
 import { haFieldMessages } from '../../../../src/ui/haStatus/haFieldMessages.ts';
 import { haStatusMessages } from '../../../../src/ui/haStatus/haStatusMessages.ts';
 import { haTableMessages } from '../../../../src/ui/haStatus/haTableMessages.ts';
@@ -36,6 +35,7 @@ import {
   buildGroup,
   buildGuest,
   buildLrm,
+  buildMaster,
   buildNode,
   buildOfflineNode,
   buildResource,
@@ -46,7 +46,7 @@ import {
 } from '../../../support/fleetBuilders.ts';
 import { type FullHaStatus, type HaStatusChange, HaStatusHarness } from '../../../support/haStatusHarness.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
-import { assertIncludes, assertStartsWith, offlineHeadline, quorateLabel } from '../expectedTexts.ts';
+import { assertIncludes, assertStartsWith, offlineHeadline } from '../expectedTexts.ts';
 import { type ModelFixture, onlyConnection, openModel } from '../support.ts';
 
 const prod = 'cluster:demo.prod';
@@ -91,7 +91,7 @@ describe('the HA tab', () => {
     assert.deepEqual(
       model.header.cards.map(({ id, state }) => `${id}: ${state.label} (${state.tone})`),
       [
-        `quorum: ${quorateLabel()} (ok)`,
+        `quorum: ${quorumStateMessages.withMargin({ state: quorumStateMessages.quorate(), margin: quorumStateMessages.margin({ count: 1 }) })} (ok)`,
         `failureTolerance: ${commonMessages.checking()} (busy)`,
         `stack: ${haStackStateMessages.armed()} (ok)`,
         `manager: ${haStackStateMessages.master({ node: 'pve1' })} (neutral)`,
@@ -164,9 +164,50 @@ describe('the HA tab', () => {
     assert.equal(banner(model, 'nodeLost')?.sinceMs, builtAtMs - 42_000);
     assert.equal(
       bannerText(banner(model, 'nodeLost')).trim(),
-      `${offlineHeadline('pve2', 1)} ${recoveryMessages.calculating({ count: 1 })} ${nodeAlarmMessages.guestsMayStillBeRunning()} ${stateMessages.checkPowerAndNetwork()}`,
+      `${offlineHeadline('pve2', 1)}  ${stateMessages.checkPowerAndNetwork()}`,
     );
     assert.equal(model.header.announcement, `${offlineHeadline('pve2', 1, { cluster: 'prod' })}.`);
+  });
+
+  it('makes one statement about a master whose node has failed', () => {
+    for (const [master, fencing] of [
+      ['active', 'armed'],
+      ['unresponsive', 'standby'],
+    ] as const) {
+      const { cards } = page({
+        ...buildFleet('prod', {
+          master: buildMaster({ node: 'pve2', state: master }),
+          fencing: buildFencing({ state: fencing }),
+        }),
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
+      }).header;
+      assert.deepEqual(
+        cards
+          .filter(({ id }) => id === 'stack' || id === 'manager')
+          .map(({ state }) => [state.code, state.nextStep]),
+        [[haStackStateMessages.awaitingMaster.code, null]],
+      );
+    }
+  });
+
+  it('starts with the first affected guests in an outage, and lists the others on request', () => {
+    const vmids = Array.from({ length: 9 }, (_, index) => 101 + index);
+    const { model } = openModel({
+      demo: {
+        clusters: [buildCluster('prod')],
+        nodes: [buildNode('pve1'), buildOfflineNode('pve2', builtAtMs)],
+        guests: vmids.map((vmid) => buildGuest(vmid, { node: 'pve2' })),
+        resources: vmids.map((vmid) => buildResource(vmid, { node: 'pve2' })),
+      },
+    });
+    const { page: controller } = new HaStatusHarness(model, prod);
+    const rowCount = (): number => {
+      const [first] = controller.build(builtAtMs).blocks;
+      return first?.kind === 'list' ? first.rows.length : 0;
+    };
+    assert.equal(rowCount(), 6);
+    controller.handle({ kind: 'input', name: showAllInput, value: '' });
+    assert.equal(rowCount(), 9);
   });
 
   it('shows a returning node as rejoining HA, not as offline', () => {
