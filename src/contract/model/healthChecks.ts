@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { lazyObject } from '../lazyObject.ts';
 import { lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { startObstacleSchema } from './guests/startObstacle.ts';
-import { lostMountSchema, servedStorageSchema } from './storage/storageNeeds.ts';
+import { lostMountSchema, servedStorageSchema } from './storage/storageNeedSchemas.ts';
 
 /** The results of the aggregator's background checks of a cluster. Times are epoch milliseconds. */
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
-import { servedStorageSchema } from '../../../contract/model/storage/storageNeeds.ts';
+import { servedStorageSchema } from '../../../contract/model/storage/storageNeedSchemas.ts';
 import type { AccessSubject } from '../access/accessSubject.ts';
 import type { BackgroundCheck } from '../checks/check.ts';
 import type { GuestReadThrottle } from '../guestConfigs/guestReadThrottle.ts';

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { flaggedDiskSchema } from '../../../contract/model/storage/diskHealth.ts';
-import { lostMountSchema } from '../../../contract/model/storage/storageNeeds.ts';
+import { lostMountSchema } from '../../../contract/model/storage/storageNeedSchemas.ts';
 import type { BackgroundCheck } from '../checks/check.ts';
 import { nodeThresholds } from '../fleetThresholds.ts';
 import type { ClusterParts } from '../model/clusterParts.ts';
