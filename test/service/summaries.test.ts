@@ -178,7 +178,8 @@ describe('the summary of a cluster', () => {
       ];
     };
     await eventually(readCounts, (counts) => new Set(counts).size === 1);
-    for (const page of pages.slice(0, 3))
+    // The HA tab lists the affected guests instead.
+    for (const page of pages.slice(0, 2))
       assert.ok(pageText(page.build(clock.now())).includes(outage()?.explanation ?? assert.fail()));
 
     await flows.until(

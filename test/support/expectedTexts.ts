@@ -1,4 +1,3 @@
-import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { patternSequence } from './patternSequence.ts';
 
 /** Builds the composite texts and patterns that the editor and browser tests look for. */
@@ -12,15 +11,4 @@ export function inOrder(...parts: readonly (string | RegExp)[]): RegExp {
 /** Returns a pattern that matches the parts in this order, starting at the beginning of the text. */
 export function startsWith(...parts: readonly (string | RegExp)[]): RegExp {
   return new RegExp(`^${inOrder(...parts).source}`, 's');
-}
-
-/** Returns the label of a quorate cluster with all votes present, with its margin if one is given. */
-export function quorateText(votes: number, margin?: number): string {
-  const state = quorumStateMessages.withVotes({
-    state: quorumStateMessages.quorate(),
-    votes: quorumStateMessages.votesOfExpected({ votes, expected: votes }),
-  });
-  return margin === undefined
-    ? state
-    : quorumStateMessages.withMargin({ state, margin: quorumStateMessages.margin({ count: margin }) });
 }

@@ -5,13 +5,14 @@ import { quorumAlarmMessages } from '../../src/domain/alarms/rules/quorumAlarmMe
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { haResourceStateMessages } from '../../src/domain/states/haResourceStateMessages.ts';
 import { placementStateMessages } from '../../src/domain/states/placementStateMessages.ts';
+import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { stateMessages } from '../../src/domain/states/stateMessages.ts';
 import { haFieldMessages } from '../../src/ui/haStatus/haFieldMessages.ts';
 import { haTableMessages } from '../../src/ui/haStatus/haTableMessages.ts';
 import { clusterLabelMessages } from '../../src/ui/text/clusterLabelMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
-import { inOrder, quorateText } from '../support/expectedTexts.ts';
+import { inOrder } from '../support/expectedTexts.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {
   buildCluster,
@@ -112,7 +113,11 @@ describe('the HA tab', () => {
   afterEach(() => shown.close());
 
   it('renders quorum, nodes, resources and rules without CSP violations', async () => {
-    assert.match(await text('#haState'), inOrder(quorateText(3, 1)));
+    assert.match(
+      await text('#haState'),
+      inOrder(quorumStateMessages.quorate(), quorumStateMessages.margin({ count: 1 })),
+    );
+    assert.equal(await shown.page.locator('#haState .square.tone-ok').count(), 3);
     assert.equal(await shown.page.locator('#nodes tbody tr').count(), 3);
     assert.equal(await shown.page.locator('#resources tbody tr').count(), 12);
     assert.match(await text('#rules tbody'), messagePattern(placementStateMessages.ignored));
@@ -187,7 +192,7 @@ describe('the HA tab', () => {
     await change({ nodes: [buildNode('pve1', { cpuRatio: 0.83 })] });
     assert.match(await text('#nodes tbody tr'), /83%/);
     assert.equal(await marked.count(), 0);
-    await change({ nodes: [buildNode('pve1', { online: false })] });
+    await change({ nodes: [buildNode('pve1', { haState: 'maintenance' })] });
     await marked.waitFor();
   });
 

@@ -5,7 +5,6 @@ import { capacityAlarmMessages } from '../../../src/domain/alarms/rules/capacity
 import { nodeAlarmMessages } from '../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../../../src/domain/alarms/rules/recoveryMessages.ts';
 import { quorumStateMessages } from '../../../src/domain/states/quorumStateMessages.ts';
-import { marginText } from '../../../src/domain/states/quorumStates.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';
 
 /** Builds expected UI texts from the message catalogs, so that tests do not depend on their wording. */
@@ -21,12 +20,6 @@ export function withVotes(state: string, votes: number, expected: number): strin
     state,
     votes: quorumStateMessages.votesOfExpected({ votes, expected }),
   });
-}
-
-/** Returns the label of a quorate cluster in which all votes are present. */
-export function quorateLabel(votes = 3, margin = 1): string {
-  const state = withVotes(quorumStateMessages.quorate(), votes, votes);
-  return quorumStateMessages.withMargin({ state, margin: marginText(margin) });
 }
 
 /** The parts of an alarm's headline. */
