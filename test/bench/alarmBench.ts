@@ -43,10 +43,10 @@ export async function measureAlarms(): Promise<Figure[]> {
   try {
     await connect(workbench, await aggregator.app.listen({ host: '127.0.0.1', port: 0 }));
     const figures: Figure[] = [];
-    for (const { title, begin, headline, end } of incidents) {
-      const isShown = async (): Promise<boolean> => headline.test(await visibleStatusText(workbench));
+    for (const { title, begin, status, end } of incidents) {
+      const isShown = async (): Promise<boolean> => status.test(await visibleStatusText(workbench));
       const [knownMs, shownMs] = await Promise.all([
-        waitAndGetTime(title, () => headline.test(expectedStatusText())),
+        waitAndGetTime(title, () => status.test(expectedStatusText())),
         waitAndGetTime(title, isShown),
         begin(simulator, workbench),
       ]);
