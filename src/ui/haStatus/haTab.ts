@@ -54,6 +54,7 @@ export class HaTab {
     // The columns depend on the version, and only a new key sends them again.
     const contentKey = fencing.state === 'unsupported' ? `${entry.id} withoutWatchdog` : entry.id;
     const ceph = cephCards(model, entry.id).map((card) => cardSection(card.title, [card]));
+    const details = ceph.length === 0 ? [] : [columns('details', ...ceph)];
     const hasHa = usesHa(model, entry);
     const tables = this.#recordTables.filter(
       ({ id }) =>
@@ -78,7 +79,7 @@ export class HaTab {
       return [
         ...failoverList(model, { clusterId: entry.id, nowMs, showsAll: this.#showsAllAffected }, affected),
         ...outageFacts(model, entry, context),
-        { ...section('haDetails', failoverMessages.details(), status, ...ceph), isCollapsed: true },
+        { ...section('haDetails', failoverMessages.details(), status, ...details), isCollapsed: true },
         ...tables.map((table) => liveTable(table.id, `${contentKey} collapsed`, collapsed(table))),
         liveTable('findings', `${entry.id} collapsed`, collapsed(this.#findings)),
       ];
@@ -100,7 +101,7 @@ export class HaTab {
       status,
       ...tables.map((table) => liveTable(table.id, contentKey, table)),
       liveTable('findings', entry.id, this.#findings),
-      ...(ceph.length === 0 ? [] : [columns('details', ...ceph)]),
+      ...details,
     ];
   }
 
