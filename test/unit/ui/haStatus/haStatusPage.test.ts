@@ -190,7 +190,7 @@ describe('the HA tab', () => {
     }
   });
 
-  it('starts with the first affected guests in an outage, and lists the others on request', () => {
+  it('starts with the first affected guests in an outage, and lists the others on request', async () => {
     const vmids = Array.from({ length: 9 }, (_, index) => 101 + index);
     const { model } = openModel({
       demo: {
@@ -206,7 +206,7 @@ describe('the HA tab', () => {
       return first?.kind === 'list' ? first.rows.length : 0;
     };
     assert.equal(rowCount(), 6);
-    controller.handle({ kind: 'input', name: showAllInput, value: '' });
+    await controller.handle({ kind: 'input', name: showAllInput, value: '' });
     assert.equal(rowCount(), 9);
   });
 
