@@ -92,7 +92,7 @@ describe('the notifications about a simulated node that is flapping', () => {
   };
   const flap = async (node: string, count: number): Promise<void> => {
     for (let index = 0; index < count; index += 1) {
-      await isolate(node, true, 25_000);
+      await isolate(node, true, 35_000);
       await isolate(node, false, 40_000);
     }
   };
