@@ -132,7 +132,12 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     nodes: z.array(z.string().max(63)).min(1).max(200),
   }),
   /** Plans the recovery of the guests of a cluster or a node. */
-  z.strictObject({ kind: z.literal('recoverGuests'), id: z.string().max(400) }),
+  z.strictObject({
+    kind: z.literal('recoverGuests'),
+    id: z.string().max(400),
+    /** Set if guests of the node may have all of their disks on shared storage. */
+    usesSharedDisks: z.literal(true).optional(),
+  }),
   /** Opens the progress or the report of a cluster's recovery. */
   z.strictObject({ kind: z.literal('recovery'), id: z.string().max(400), runUuid: z.string().max(255) }),
   /** Turns off the guests of a cluster that were recovered elsewhere, after a confirmation. */

@@ -19,6 +19,8 @@ const firstReleases = {
   deleteTestCopy: '0.9.0',
   /** `usage` in the search for guests. */
   guestUsage: '0.9.0',
+  /** `use_shared_disks` in the choices of a recovery. */
+  sharedDiskRecovery: '0.9.0',
 } as const;
 
 export type ServerFeature = keyof typeof firstReleases;

@@ -101,13 +101,16 @@ async function testCluster({ settings, timing, launch, excludedFiles = [] }: Tar
   return lab;
 }
 
+/** These follow a move of a configuration file, which no token can make. */
+const needRootShell = ['await_move', 'start_moved', 'unfreeze'];
+
 async function checkCoverage(labs: readonly Lab[]): Promise<void> {
   if (selected.length > 0 || flags.grep !== undefined || abortController.signal.aborted) return;
   await check('every operation has succeeded in a test, or its test was skipped', () => {
     const isCovered = (operation: string): boolean =>
       labs.some((lab) => lab.aggregator.succeeded.has(operation) || lab.skippedOperations.has(operation));
     assert.deepEqual(
-      operationNames.filter((operation) => !isCovered(operation)),
+      operationNames.filter((operation) => !isCovered(operation) && !needRootShell.includes(operation)),
       [],
     );
   });

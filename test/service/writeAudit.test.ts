@@ -38,6 +38,8 @@ import {
 /** The confirmation of a guest writes only to the store. */
 const sendingActions = allRequestActions.filter((action) => action !== 'confirm_guest');
 
+const sendingOperations = operationNames.filter((name) => name !== 'await_move');
+
 const keyOf = ({ method, template }: { method: string; template: string }): string => `${method} ${template}`;
 
 function maySend({ sends = [], requires, requiresWithHa, settingsOf }: AuditedCall, name: string): boolean {
@@ -373,8 +375,15 @@ class WriteExerciser {
     await this.#operate('prod', [
       { operation: 'start_service', node: osd.node, options: { service: `osd.${osd.id}` } },
     ]);
-    for (const operation of ['reboot_node', 'shut_down_node', 'wake_node'] as const)
+    for (const operation of ['reboot_node', 'shut_down_node'] as const)
       await this.#operate('lab', [{ operation, node }]);
+    const vmid = this.#put({ status: 'stopped' });
+    await this.#operate('lab', [
+      { operation: 'start_moved', vmid: this.#put({ status: 'stopped' }), options: { from: node } },
+      { operation: 'add_to_ha', vmid, options: { state: 'ignored' } },
+      { operation: 'unfreeze', vmid, options: { from: node, state: 'started' } },
+      { operation: 'wake_node', node },
+    ]);
   }
 
   #put(spec: Partial<Parameters<typeof putGuest>[1]>): number {
@@ -425,7 +434,7 @@ describe('the write calls that Proxmox receives', () => {
   it('are observed for every operation, every kind of plan and every action that needs approval', () => {
     assert.deepEqual(
       [...exerciser.performed].sort(),
-      [...operationNames, ...intentOps, ...sendingActions.map((action) => `approved ${action}`)].sort(),
+      [...sendingOperations, ...intentOps, ...sendingActions.map((action) => `approved ${action}`)].sort(),
     );
   });
 

@@ -1,3 +1,6 @@
+import type { GuestAddress } from '../../pve/api/paths.ts';
+import type { StartNeed } from '../../pve/startNeeds.ts';
+
 /** A storage of a node, as the resource list shows it. */
 export interface ListedStorage {
   readonly storage: string;
@@ -15,6 +18,8 @@ export type NeededContent = 'images' | 'rootdir' | 'iso' | 'snippets';
 export interface StartMonitor {
   /** Returns whether a volume of a type has been seen on a storage. An empty list then means a deletion. */
   hasListed(storage: ListedStorage, content: NeededContent): boolean;
+  /** Returns what a guest needed when its configuration was last read. A restart forgets that. */
+  lastNeedsOf(guest: GuestAddress): readonly StartNeed[] | undefined;
   /** Checks a guest again, with new lists of these storages. */
   recheck(vmid: number, storages: readonly string[]): void;
 }

@@ -147,6 +147,7 @@ export class ClusterSet {
       api: {
         ...endpoints.changeClient,
         uploadEndpoint: (node) => endpoints.uploadEndpoint(node),
+        getByEveryRoute: (...request) => endpoints.getByEveryRoute(...request),
         onlyMyGuests,
         localMacAddresses: async () => readLocalMacAddresses(),
         readBackedUpVmids: (locations) => backedUpVmids.read(locations),

@@ -11,6 +11,7 @@ import { type RecoveryPlanRequest, recoveryRoutes as routes } from '../../contra
 import { formatGuestLabel } from '../../ui/changes/planText.ts';
 import { describeUnlisted, toPlanFile } from '../../ui/recovery/planFile.ts';
 import {
+  backupText,
   groupFindings,
   groupMessages,
   obstaclesOf,
@@ -22,7 +23,6 @@ import {
   runLabel,
   sourceOffConfirmation,
   statusWithDoubt,
-  takenText,
   vmidsToRetire,
   withoutRowDoubts,
 } from '../../ui/recovery/recoveryText.ts';
@@ -55,6 +55,7 @@ const planOptions = [
   'bridge',
   'backupStorage',
   'formerJobs',
+  'useSharedDisks',
   'fromStorage',
   'fromBackups',
   'overcommitMemory',
@@ -79,6 +80,7 @@ export const recoverCommand = defineCommand<Options>(
       .option('--bridge <OLD=NEW>', messages.bridgeOption(), collect)
       .option('--backup-storage <NAME>', messages.backupStorageOption())
       .option('--former-jobs', messages.formerJobsOption())
+      .option('--use-shared-disks', messages.sharedDisksOption())
       .option('--from-storage <NAME>', messages.fromStorageOption())
       .option('--from-backups', messages.fromBackupsOption())
       .option('--overcommit-memory', messages.overcommitMemoryOption())
@@ -255,21 +257,29 @@ async function follow(
   start?: () => Promise<RecoveryProgress>,
 ): Promise<number> {
   const read = () => server.call(routes.progress, { params: { run_uuid: uuid } });
+  let hasPrintedBlock = false;
   const run = await trackChange(server, {
     subject: `run ${uuid}`,
     start: start ?? read,
     read,
-    progress: progressText,
+    progress(current) {
+      const { root_step: step } = current;
+      // An indented block could not be pasted.
+      if (step !== undefined && !hasPrintedBlock) printNotes(step.text, '', ...step.commands, '');
+      hasPrintedBlock ||= step !== undefined;
+      return progressText(current);
+    },
   });
   printResult(options, run, () => resultLines(run));
   if (run.state === 'unknown') return exitCodes.unknown;
   return run.state === 'succeeded' ? exitCodes.ok : exitCodes.incomplete;
 }
 
-function progressText({ state, progress, guests }: RecoveryProgress): string | null {
+function progressText({ state, progress, guests, root_step: rootStep }: RecoveryProgress): string | null {
   if (state !== 'running') return null;
   const working = guests.filter((guest) => guest.status === 'working' && guest.up_after_seconds === null);
   return [
+    ...(rootStep === undefined ? [] : [messages.waitingForRoot()]),
     formatPercent(progress),
     messages.upCount({ count: guests.filter((guest) => guest.up_after_seconds !== null).length }),
     ...working.map(
@@ -291,7 +301,7 @@ function planLines(plan: RecoveryPlan): string[] {
       plan.guests.map((guest) => [
         formatGuestLabel(guest),
         isTerminal ? statusWithDoubt(guest) : guest.status_text,
-        takenText(guest),
+        backupText(guest),
         placeText(guest),
         guest.storage,
         guest.settings.join(', ') || null,
@@ -324,6 +334,12 @@ function optionHints({
   return [
     guests.length === 0 && messages.fromStorageHint(),
     formerJobs.length > 0 && !choices.former_jobs && joinSentences(...formerJobs, messages.formerJobsHint()),
+    terminalWidth() !== null &&
+      choices.source_node !== undefined &&
+      choices.source === choices.target &&
+      !choices.use_shared_disks &&
+      has('disks_survive', 'original_active') &&
+      messages.sharedDisksHint(),
     has('overcommit_memory', 'overcommit_storage') && messages.overcommitHint(),
     has('use_existing', 'disks_survive', 'root_only') && messages.useExistingHint(),
     has('may_be_deleted', 'may_run_elsewhere', 'may_be_replaced') && messages.startHint(),

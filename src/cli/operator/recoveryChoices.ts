@@ -18,6 +18,7 @@ export interface ChoiceOptions {
   readonly bridge?: readonly string[];
   readonly backupStorage?: string;
   readonly formerJobs?: true;
+  readonly useSharedDisks?: true;
   readonly fromStorage?: string;
   readonly fromBackups?: true;
   readonly overcommitMemory?: true;
@@ -58,12 +59,15 @@ export async function readChoices(
     bridges: pairs && Object.fromEntries(pairs),
     backup_storage: options.backupStorage,
     former_jobs: options.formerJobs,
+    use_shared_disks: options.useSharedDisks,
     from_storage: options.fromStorage,
     from_backups: options.fromBackups,
     overcommit_memory: options.overcommitMemory,
     overcommit_storage: options.overcommitStorage,
   }).filter(([, value]) => value !== undefined);
   const { data, error } = recoveryChoicesSchema.safeParse({ ...saved, ...Object.fromEntries(given) });
+  if (data?.use_shared_disks && (data.source_node === undefined || data.target !== data.source))
+    throw new UsageError(messages.sharedDisksNeedNode());
   if (error === undefined) return data;
   const [issue] = error.issues;
   throw new UsageError(

@@ -12,6 +12,11 @@ export const recoveryCliMessages = defineMessages('cliRecovery', {
   backupStorageOption: 'the storage of the new backup job',
   formerJobsOption: 'put back the selection, schedule and retention of the former backup jobs',
   formerJobsHint: 'To use those settings again, add --former-jobs.',
+  sharedDisksOption: 'move the guests of --node whose disks are all shared, without a backup',
+  sharedDisksNeedNode:
+    '--use-shared-disks moves guests within their cluster. Name the lost node with --node, and omit --to.',
+  sharedDisksHint: 'To move the guests whose disks are all on shared storage, add --use-shared-disks.',
+  waitingForRoot: 'Waiting for the block to be run',
   fromStorageOption: 'also recover unlisted guests that have a backup here',
   overcommitMemoryOption: 'start guests beyond the free memory',
   overcommitStorageOption: 'restore disks beyond the free space of a thin storage',

@@ -8,6 +8,8 @@ export type Effect =
       readonly kind: 'runGuest';
       /** Whether the change itself connects the guest to a network. */
       readonly connects?: boolean;
+      /** The offline node that its configuration was moved from, and that could still use its disks. */
+      readonly movedFrom?: string;
     }
   | {
       readonly kind: 'stopGuest';

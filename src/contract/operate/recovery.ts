@@ -32,6 +32,7 @@ const guestChoicesSchema = lazyStrictObject(() => ({
     'Default: whether it was in use, unless it may have been deleted or may run elsewhere. `false` also leaves Start at boot off.',
   ),
   skip_bind_mounts: flag('Restores a container without the mount points that need root.'),
+  use_shared_disks: flag('`true` never restores it from a backup, and `false` never moves it.'),
   use_existing: flag(
     'For a stopped copy that the target already has: `true` continues with it, and `false` restores another.',
   ),
@@ -54,6 +55,9 @@ export const recoveryChoicesSchema = lazyStrictObject(() => ({
     .max(maxGuests)
     .optional()
     .describe('Selects guests of the source by VMID.'),
+  use_shared_disks: flag(
+    'Moves the guests of `source_node` whose disks are all on shared storage, instead of restoring them. Only within `source`, and not in a drill.',
+  ),
   from_storage: storageNameSchema
     .optional()
     .describe(
@@ -125,6 +129,11 @@ const plannedGuestSchema = lazyObject(() => ({
     .describe('The requested choices that apply to it, without the proposals.'),
   is_template: z.boolean().catch(false).describe('Whether it is a template, which cannot start.'),
   is_restored: z.boolean().catch(false).describe('Whether its copy exists, so that only later steps remain.'),
+  is_moved: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set if it keeps its disks, and needs no backup.'),
   backup: lenientText.describe('The volume ID of the backup.'),
   taken_at: lenientNumber.describe('When that backup was made.'),
   storage: lenientText.describe('`null` if each disk returns to the storage that it was on.'),
@@ -233,6 +242,10 @@ export const recoverySchema = lazyObject(() => ({
   ended_at: lenientNumber.describe('When it ended.'),
   all_up_after_seconds: lenientNumber.describe('`null` unless every guest that was to start came up.'),
   guests: lenientRows(guestProgressSchema).describe('In their start order.'),
+  root_step: rootStepSchema
+    .optional()
+    .catch(undefined)
+    .describe('Set while the run waits for `root` to move configurations. The commands are one block.'),
   deletion_request_id: lenientNumber.describe(
     'For a drill that has ended: the request that deletes its copies.',
   ),

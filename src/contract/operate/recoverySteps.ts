@@ -1,5 +1,6 @@
 import { noEffects } from './effects.ts';
 import { addToBackupJob } from './guest/backupJobs.ts';
+import { start } from './guest/power.ts';
 import { type OperationTable, privilegesOn } from './operationDeclaration.ts';
 import { operationMessages as messages } from './operationMessages.ts';
 
@@ -22,7 +23,16 @@ const edit = {
   preconditions: { quorum: 'always', needsNode: true },
 } as const;
 
-/** The operations that restore a guest, put back its settings, and take its original out of service. */
+/** A step for a guest whose configuration `root` moves away from an offline node. */
+const moved = {
+  subject: 'guest',
+  command: null,
+  cli: { stepOf: 'recover' },
+  options: { from: { type: 'text', description: messages.movedFromOption() } },
+  permission: 'operate_guests',
+} as const;
+
+/** The operations that restore or move a guest, put back its settings, and take its original out of service. */
 export const recoveryOperations = {
   /** Restores a backup as a new, stopped guest. */
   restore: {
@@ -44,6 +54,43 @@ export const recoveryOperations = {
     cli: { stepOf: 'test-restore' },
     requiredPrivileges: ({ guestPath }) =>
       privilegesOn(guestPath, 'VM.Allocate', 'VM.PowerMgmt', 'VM.Config.Options', 'VM.Config.Network'),
+  },
+  /** Changes nothing, and ends once the guest has left the offline node. */
+  await_move: {
+    ...moved,
+    title: messages.awaitMove(),
+    progressTitle: messages.awaitMoveProgress(),
+    requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.Audit'),
+    preconditions: { quorum: 'always', ignoredLocks: 'any' },
+    effects: noEffects,
+  },
+  /** A start before which the guards check the former node again. */
+  start_moved: {
+    ...moved,
+    title: messages.startMoved(),
+    progressTitle: start.progressTitle,
+    requiredPrivileges: ({ guestPath }) => privilegesOn(guestPath, 'VM.PowerMgmt'),
+    preconditions: { quorum: 'always', needsNode: true, needsHa: 'ifManaged', ignoredLocks: 'suspended' },
+    effects: ({ from }) => [{ kind: 'runGuest', movedFrom: String(from) }],
+  },
+  /** Makes HA release a frozen resource, starts its guest if `state` is `started`, and requests that state. */
+  unfreeze: {
+    ...moved,
+    title: messages.unfreeze(),
+    progressTitle: messages.unfreezeProgress(),
+    options: {
+      ...moved.options,
+      state: {
+        type: 'enum',
+        values: ['started', 'stopped', 'disabled'],
+        description: messages.stateOption(),
+      },
+    },
+    permission: 'manage_ha',
+    requiredPrivileges: () => privilegesOn('/', 'Sys.Console'),
+    preconditions: { quorum: 'always', needsNode: true, needsHa: 'always', ignoredLocks: 'any' },
+    effects: ({ from, state }) =>
+      state === 'started' ? [{ kind: 'runGuest', movedFrom: String(from) }] : [],
   },
   configure: {
     ...edit,

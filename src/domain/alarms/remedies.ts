@@ -38,7 +38,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
 
 /** Whether a button changes something or shows a command, rather than only opening a page. */
 export function isRemedy({ action }: ActionButton): boolean {
-  return remedyKinds.has(action.kind);
+  return remedyKinds.has(action.kind) || (action.kind === 'recoverGuests' && action.usesSharedDisks === true);
 }
 
 /** Describes the remedies among these buttons. An operation that would fail again, or that the token cannot run, comes last. */
@@ -124,7 +124,12 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       return { command: proxbox('rolling-update start', '--reboot-only', ...nodes) };
     }
     case 'recoverGuests':
-      return { command: recoverCommandLine(entry.record.key) };
+      return action.usesSharedDisks
+        ? {
+            command: proxbox('recover', '--node', nameOf(action.id), '--use-shared-disks'),
+            node: nameOf(action.id),
+          }
+        : { command: recoverCommandLine(entry.record.key) };
     case 'recoverFromBackups':
       return { command: proxbox('recover', '--from-backups') };
     case 'dismissLostGuests':

@@ -287,8 +287,10 @@ export class FleetIndexer {
         before === undefined ? 'none' : this.#guestListAge(clusterId),
         this.#clock.now(),
       );
-    if (after.kind === 'guest' && after.node !== null && model.guest(id)?.status === 'running')
-      this.outages.addRunningGuest(model.nodeId(clusterId, after.node), id);
+    if (after.kind === 'guest' && after.node !== null) {
+      const isRunning = model.guest(id)?.status === 'running';
+      this.outages.observeGuest(model.nodeId(clusterId, after.node), id, isRunning, this.#clock.now());
+    }
     if (after.kind === 'guest' && hasHungStorage(index.conditions))
       affected.others.add(model.resourceIdOf(id) ?? id);
     if (before === undefined && after.kind === 'node') affected.addNodeMembers(model, id, clusterId);

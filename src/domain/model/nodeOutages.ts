@@ -29,6 +29,8 @@ export interface NodeOutage extends CapturedNodeState {
   readonly seenMs: number;
   /** Until when the outage counts as planned; `null` if the node failed. */
   readonly plannedUntilMs: number | null;
+  /** Those of `runningGuests` that have since run on another node. A later stop is no part of the outage. */
+  readonly resumedGuests: ReadonlySet<string>;
 }
 
 /** A clean shutdown or reboot. */
@@ -39,6 +41,7 @@ export interface NodeShutdown {
 
 interface TrackedOutage extends NodeOutage {
   readonly runningGuests: Set<string>;
+  readonly resumedGuests: Set<string>;
   plannedUntilMs: number | null;
 }
 
@@ -77,6 +80,8 @@ const guestShutdownMs = 3 * 60_000;
  * seen.
  */
 export const readToleranceMs = 15_000;
+/** After its configuration was moved, a guest has its last status until its new node reports one. */
+const staleStatusMs = 30_000;
 /** The records of one polling round arrive within this time. */
 const roundToleranceMs = 2_000;
 
@@ -87,6 +92,9 @@ export class NodeOutageTracker {
   readonly #rejoins = new Map<string, NodeRejoin & { readonly lrmReportSeconds: number | null }>();
   /** The last reported boot of each online node, and the start of its shutdown at that time. */
   readonly #lastSeen = new Map<string, NodeAge & { readonly shutdownStartMs: number | null }>();
+
+  /** When each guest of an outage was first seen running on another node. */
+  readonly #runningSinceMs = new Map<string, number>();
 
   get(id: string): NodeOutage | undefined {
     return this.#outages.get(id);
@@ -131,6 +139,18 @@ export class NodeOutageTracker {
     this.#outages.get(nodeId)?.runningGuests.add(guestId);
   }
 
+  /** Records the status that a guest has on a node, which may have taken it over from an offline one. */
+  observeGuest(nodeId: string, guestId: string, isRunning: boolean, nowMs: number): void {
+    if (isRunning) this.addRunningGuest(nodeId, guestId);
+    const sinceMs = this.#runningSinceMs.get(guestId) ?? nowMs;
+    this.#runningSinceMs.delete(guestId);
+    for (const [id, { runningGuests, resumedGuests }] of this.#outages) {
+      if (id === nodeId || !runningGuests.has(guestId) || resumedGuests.has(guestId)) continue;
+      if (nowMs - sinceMs >= staleStatusMs) resumedGuests.add(guestId);
+      else if (isRunning) this.#runningSinceMs.set(guestId, sinceMs);
+    }
+  }
+
   /** Returns the state of a node for saving. */
   save(id: string, nowMs: number): SavedOutageState {
     const outage = this.#outages.get(id);
@@ -139,7 +159,12 @@ export class NodeOutageTracker {
       outage:
         outage === undefined
           ? null
-          : { ...outage, runningGuests: [...outage.runningGuests], stoppedGuests: [...outage.stoppedGuests] },
+          : {
+              ...outage,
+              runningGuests: [...outage.runningGuests],
+              stoppedGuests: [...outage.stoppedGuests],
+              resumedGuests: [...outage.resumedGuests],
+            },
       shutdown: this.#shutdowns.get(id) ?? null,
       returned: returned === undefined ? null : { ...returned, affectedGuests: [...returned.affectedGuests] },
     };
@@ -152,6 +177,7 @@ export class NodeOutageTracker {
         ...outage,
         runningGuests: new Set(outage.runningGuests),
         stoppedGuests: new Set(outage.stoppedGuests),
+        resumedGuests: new Set(outage.resumedGuests),
       });
     if (shutdown !== null) this.#shutdowns.set(id, shutdown);
     if (returned !== null)
@@ -209,6 +235,7 @@ export class NodeOutageTracker {
     this.#outages.set(id, {
       ...captured,
       runningGuests,
+      resumedGuests: new Set(),
       seenMs: nowMs,
       plannedUntilMs: limitMs === null ? null : offlineSinceMs(observation) + limitMs,
     });

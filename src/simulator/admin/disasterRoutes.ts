@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { attachBackups, reinstall } from '../world/disasters.ts';
+import { attachBackups, moveConfiguration, reinstall } from '../world/disasters.ts';
 import { type AdminRoute, emptyBody, post, requireCluster, runCommand } from './adminRoute.ts';
 
 /** The admin routes that prepare a recovery. */
@@ -16,6 +16,14 @@ export const disasterAdminRoutes: readonly AdminRoute[] = [
           storage,
         );
       }),
+  ),
+  post(
+    '/clusters/{name}/move-configuration',
+    z.strictObject({ vmid: z.number(), node: z.string() }),
+    (services, segments, { vmid, node }) =>
+      runCommand(services, segments, () =>
+        moveConfiguration(services.world.cluster(segments.name ?? '').world, vmid, node),
+      ),
   ),
   post('/clusters/{name}/reinstall', emptyBody, (services, segments) =>
     runCommand(services, segments, (_, nowMs) =>

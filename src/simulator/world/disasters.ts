@@ -1,6 +1,7 @@
 import { WorldCommandError } from './behavior.ts';
+import { stopGuest } from './guestJobs.ts';
 import { removeGuest } from './guestLifecycle.ts';
-import type { SimCluster } from './model.ts';
+import { moveGuest, type SimCluster } from './model.ts';
 
 /** What an administrator does after the loss of a host or a cluster. */
 
@@ -18,6 +19,21 @@ export function attachBackups(target: SimCluster, source: SimCluster, name: stri
   for (const volume of source.volumes.listByStorage('', name))
     if (volume.content === 'backup') target.volumes.put({ ...volume, storage, volid: `old-${volume.volid}` });
   target.revision += 1;
+}
+
+/**
+ * Moves a guest's configuration file, as `mv` below `/etc/pve/nodes` does. Its local volumes stay behind, and HA is not
+ * informed.
+ */
+export function moveConfiguration(cluster: SimCluster, vmid: number, node: string): void {
+  const guest = cluster.guests.get(vmid);
+  if (guest === undefined) throw new WorldCommandError(`There is no guest ${vmid} in ${cluster.name}.`);
+  if (!cluster.nodes.has(node)) throw new WorldCommandError(`There is no node '${node}' in ${cluster.name}.`);
+  if (!cluster.quorate) throw new WorldCommandError('The cluster file system is read-only without quorum.');
+  // The new node has no process for it. A second copy on an isolated node is not simulated.
+  stopGuest(guest);
+  moveGuest(cluster, guest, node, true);
+  cluster.revision += 1;
 }
 
 /** Leaves a single host without its guests, pools, jobs, tasks and local files. Its token and its storages are set up again. */

@@ -55,7 +55,7 @@ export const guestPageMessages = defineMessages('guestPage', {
   unmanagedWithBothSources:
     'HA will not restart this guest. Bring {node} back online. If that is not possible, power {node} off and choose between the replica and the backup from {time}, which is newer than the last known sync. To use the replica, move the configuration file from /etc/pve/nodes/{node} to {target}.',
   unmanagedWithSharedDisks:
-    'HA will not restart this guest. Its disks are on shared storage, so another node can run it without losing data. Bring {node} back online, or power {node} off and move the configuration file from /etc/pve/nodes/{node} to a node with that storage.',
+    'HA will not restart this guest. Its disks are on shared storage, so another node can run it without losing data. Bring {node} back online, or power {node} off and select Recover Guests in its alarm.',
   unmanagedWithLocalDisks:
     'HA will not restart this guest. Bring {node} back online, because it has the newest data on a local disk. If that is not possible, power {node} off and restore a backup.',
   unmanagedWithoutCopy:

@@ -10,6 +10,7 @@ import type {
 } from '../../contract/operate/recovery.ts';
 import { planRowId } from '../../contract/operate/recovery.ts';
 import type { RecoveryPlanRequest } from '../../contract/operate/recoveryRoutes.ts';
+import { hasServerFeature } from '../../contract/serverFeatures.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { optional, parseVmid } from '../drafts/settingInputs.ts';
@@ -57,6 +58,17 @@ export function recoveryFields(
     hint: messages.drillHint(),
     width: 'full',
   });
+  const usesSharedDisks =
+    lostNode !== undefined &&
+    target === source &&
+    !drill &&
+    hasServerFeature(source.connection.connection.capabilities?.version, 'sharedDiskRecovery') &&
+    fields.checkbox('use_shared_disks', {
+      label: messages.sharedDisks(),
+      hint: messages.sharedDisksHint(),
+      width: 'full',
+      initial: true,
+    });
   const backupStorages = [...model.index(target.id).ids.storage]
     .flatMap((id) => model.storage(id) ?? [])
     .flatMap(({ name, content }) => (content.includes('backup') ? name : []));
@@ -129,6 +141,7 @@ export function recoveryFields(
       ...choices,
       ...unlisted,
       ...limits,
+      ...(usesSharedDisks && { use_shared_disks: true }),
       ...(usesFormerJobs && { former_jobs: true }),
       guests: changed,
     },
@@ -150,6 +163,7 @@ export function toFieldValues({
   return Object.fromEntries([
     ['lost', lost],
     ['former_jobs', 'false'],
+    ['use_shared_disks', 'false'],
     ...entries('', all),
     ['from_storage', isFromBackups ? allStorages : (all.from_storage ?? '')],
     ...guests.flatMap(({ vmid, key, ...own }) => entries(`${planRowId({ vmid, key })}.`, own)),
@@ -254,6 +268,10 @@ function guestFields(
     ]),
     storage: choose(fields, `${prefix}storage`, messages.storage(), unique(storages), [guest.storage]),
     bridges: bridgeFields(fields, prefix, [guest], plan),
+    use_shared_disks:
+      guest.is_moved || isRelevant('use_shared_disks')
+        ? yesOrNo('use_shared_disks', messages.sharedDisks())
+        : undefined,
     use_existing: isRelevant('use_existing') ? yesOrNo('use_existing', messages.useExisting()) : undefined,
     skip_bind_mounts: isRelevant('skip_bind_mounts')
       ? flag(fields, `${prefix}skip_bind_mounts`, restoreViewMessages.skipBindMounts())

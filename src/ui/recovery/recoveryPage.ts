@@ -11,6 +11,7 @@ import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';
 import type { PageContent, PageController } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { commandBlocks } from './recoveryPlanBlocks.ts';
 import { groupMessages, placeText } from './recoveryText.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
@@ -121,10 +122,13 @@ function buttonsOf({ state, drill, deletion_request_id: requestId }: RecoveryPro
 }
 
 function blocksOf(recovery: RecoveryProgress): PageBlock[] {
-  const { state, summary } = recovery;
+  const { state, summary, root_step: step } = recovery;
   const { guests, shared } = groupMessages(recovery);
   return [
     bannerBlock(verdictBanner('verdict', recoveryStates[state], summary)),
+    ...(step === undefined
+      ? []
+      : [section('root', messages.rootStep(), text(step.text), ...commandBlocks(step.commands))]),
     ...(shared.length === 0 ? [] : [{ id: 'notes', ...lines(shared) }]),
     section('guests', messages.guests(), {
       kind: 'list',

@@ -12,11 +12,11 @@ import { buttons, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestField } from './recoveryFields.ts';
 import {
+  backupText,
   groupFindings,
   placeText,
   rootStepsOf,
   statusWithDoubt,
-  takenText,
   withoutRowDoubts,
 } from './recoveryText.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
@@ -34,23 +34,27 @@ const maxNames = 3;
 /** The input of Select All and Select None. */
 const skipAllInput = 'skip_all';
 
+function copy(label: string, command: string): ActionButton {
+  return { label, action: { kind: 'copy', text: command } };
+}
+
+/** Returns the commands of a step for `root`, with a button that copies them. */
+export function commandBlocks(commands: readonly string[]): Block[] {
+  return [
+    {
+      kind: 'section',
+      title: messages.showCommands(),
+      isCollapsed: true,
+      blocks: commands.map((code) => text([{ code }])),
+    },
+    buttons(copy(messages.copyCommands(), `${commands.join('\n')}\n`)),
+  ];
+}
+
 /** Returns the steps for `root` and the guests' findings, each once and with its commands. */
 export function guestNotices(plan: RecoveryPlan): PlanNotice[] {
-  const copy = (label: string, command: string): ActionButton => ({
-    label,
-    action: { kind: 'copy', text: command },
-  });
   const steps = rootStepsOf(plan).map(({ text: instruction, commands }): PlanNotice => {
-    const blocks: Block[] = [
-      {
-        kind: 'section',
-        title: messages.showCommands(),
-        isCollapsed: true,
-        blocks: commands.map((code) => text([{ code }])),
-      },
-      buttons(copy(messages.copyCommands(), `${commands.join('\n')}\n`)),
-    ];
-    return { tone: 'warn', text: instruction, blocks: commands.length === 0 ? [] : blocks };
+    return { tone: 'warn', text: instruction, blocks: commands.length === 0 ? [] : commandBlocks(commands) };
   });
   const findings = groupFindings(withoutRowDoubts(plan), maxNames).map(
     ({ verdict, message, commands = [] }): PlanNotice => {
@@ -132,7 +136,7 @@ function guestRow(guest: PlannedGuest, fields: FormFields): ListRow {
         { link: named.guest, accessibleLabel: messages.changeNamed(named), action: setField(guestField, id) },
       ],
       [{ coloredText: statusWithDoubt(guest), tone: hasWarning ? 'warn' : tones[status], hint }],
-      takenText(guest) ?? '',
+      backupText(guest) ?? '',
       placeText(guest) ?? '',
       guest.storage ?? '',
       canStart

@@ -124,6 +124,11 @@ export function takenText({ taken_at: seconds }: Pick<PlannedGuest, 'taken_at'>)
   return seconds === null ? null : formatDayAndTime(seconds * 1000);
 }
 
+/** Formats the backup that a guest of a plan needs. */
+export function backupText(guest: PlannedGuest): string | null {
+  return guest.is_moved ? messages.noBackupNeeded() : takenText(guest);
+}
+
 /** Lists what a plan adds to each node and storage that it uses. */
 export function roomLines({ nodes, storages }: RecoveryPlan): string[] {
   return [

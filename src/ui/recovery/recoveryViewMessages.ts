@@ -12,6 +12,10 @@ export const recoveryViewMessages = defineMessages('recoveryView', {
   drill: 'Only test (drill)',
   drillHint:
     'Restores copies with a disconnected network, starts them in order, and stops them once all are up.',
+  sharedDisks: 'Keep disks on shared storage',
+  sharedDisksHint: 'Guests whose disks are all on shared storage move to another node, and need no backup.',
+  noBackupNeeded: 'Not needed',
+  rootStep: 'Step for root',
   allGuests: 'All guests',
   proposed: '{values} (proposed)',
   automatic: 'Automatic',

@@ -22,6 +22,7 @@ const nodeStateSchema: z.ZodType<SavedNodeState> = z.object({
       wasDrained: z.boolean(),
       runningGuests: ids,
       stoppedGuests: ids,
+      resumedGuests: ids.default([]),
     })
     .nullable(),
   shutdown: z.object({ mode: z.enum(['failover', 'freeze']), seenMs: z.number() }).nullable(),

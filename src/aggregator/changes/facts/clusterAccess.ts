@@ -11,7 +11,7 @@ import type { SavedCluster, VanishedGuests } from '../../collect/backups/backupI
 import type { StoredEvidence } from '../../collect/backups/storedEvidence.ts';
 import type { StartMonitor } from '../../collect/startMonitor.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
-import type { RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import type { RecoveredGuest, RecoveryRecord } from '../../store/repositories/recoveryRepository.ts';
 
 /** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
 
@@ -64,6 +64,8 @@ export interface CopySources {
   readonly clock: Clock;
   /** Newest first. Rejects if the store fails. */
   listRecovered(): Promise<readonly RecoveredGuest[]>;
+  /** Returns the recoveries that have moved a guest with its disks. Rejects if the store fails. */
+  listMoves(cluster: string, vmid: number): Promise<readonly RecoveryRecord[]>;
   apiOf(cluster: string): ClusterApi | undefined;
   recordsOf(cluster: string): FleetRecords | null;
   readSaved(cluster: string): Promise<SavedCluster | null | undefined>;
@@ -76,6 +78,8 @@ export interface ClusterApi {
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown>;
   /** Like `get`, for a request whose failure says nothing about the endpoint, such as one for Ceph. Default: `get`. */
   getWithoutFailover?(path: string, timeoutMs?: number): Promise<unknown>;
+  /** Sends a request for a node to its own addresses and through the cluster. Default: only `get`. */
+  getByEveryRoute?(node: string, path: string, timeoutMs: number): Promise<unknown>[];
   /** Returns the endpoint that receives the files for a node. It never fails over. */
   uploadEndpoint?(node: string): Pick<PveEndpoint, 'get' | 'openUpload'>;
   /** Reports the status that a guest has at the end of an operation, which the cluster's list shows only later. */

@@ -145,6 +145,13 @@ export class EndpointSet implements Disposable, PveDeleteClient, PveConsoles {
     return this.#getInBackground(this.#workingAddressOf(node) ?? this.#preferred, path, timeoutMs);
   }
 
+  /** Sends a GET request to each address of a node, even one that has failed, and through the preferred endpoint. */
+  getByEveryRoute(node: string, path: string, timeoutMs: number): Promise<unknown>[] {
+    return this.#addresses
+      .filter((address) => address === this.#preferred || address.view?.node === node)
+      .map((address) => this.#getInBackground(address, path, timeoutMs));
+  }
+
   /** Whether a node responded at its own address when that was last probed. */
   hasWorkingAddress(node: string): boolean {
     return this.#workingAddressOf(node) !== undefined;

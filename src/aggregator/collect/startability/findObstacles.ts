@@ -34,6 +34,8 @@ export interface SearchResult {
   readonly obstacles: GuestObstacle[];
   /** The privileges without which a need was not checked. */
   readonly missingPrivileges: string[];
+  /** The needs that were found neither present nor missing. */
+  readonly unchecked: StartNeed[];
   /** The first read that failed. */
   readonly failure: HttpFailure | null;
 }
@@ -54,6 +56,7 @@ const unknown: Verdict = { is: 'unknown' };
 export async function findObstacles(search: ObstacleSearch): Promise<SearchResult> {
   const obstacles: GuestObstacle[] = [];
   const missingPrivileges: string[] = [];
+  const unchecked: StartNeed[] = [];
   let failure: HttpFailure | null = null;
   for (const need of search.needs) {
     const verdict = await checkNeed(need, search).catch((error: unknown): Verdict => {
@@ -65,11 +68,12 @@ export async function findObstacles(search: ObstacleSearch): Promise<SearchResul
       obstacles.push({ ...obstacle, key: need.key });
     }
     if (verdict.is !== 'unknown') continue;
+    unchecked.push(need);
     obstacles.push(...search.known.filter((known) => concerns(known, need, search.guest.node)));
     if (verdict.privilege !== undefined) missingPrivileges.push(verdict.privilege);
     failure ??= verdict.failure ?? null;
   }
-  return { obstacles, missingPrivileges, failure };
+  return { obstacles, missingPrivileges, unchecked, failure };
 }
 
 /**

@@ -4,6 +4,7 @@ import { type GuestObstacle, obstacleId } from '../../../contract/model/guests/s
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
+import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { StartNeeds } from '../../../pve/startNeeds.ts';
 import type { AccessSubject } from '../access/accessSubject.ts';
 import { type BackgroundCheck, type CheckGap, canRunChecks, readGaps } from '../checks/check.ts';
@@ -60,6 +61,10 @@ export class StartabilitySubject implements Subject<SavedObstacles>, BackgroundC
     // A token for some guests sees neither the nodes nor their storages.
     this.checks = context.reader.onlyMyGuests ? [] : [this];
     tasks.onDidRead((list) => this.#storages.recordTasks(list));
+  }
+
+  lastNeedsOf(guest: GuestAddress): StartNeeds['needs'] | undefined {
+    return this.needs.of(guest)?.needs;
   }
 
   applyToLists(lists: ClusterParts): ClusterParts {

@@ -1,7 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { replicationOf } from '../../../contract/model/replicationOf.ts';
+import { vmidOf } from '../../../domain/alarms/guestNames.ts';
+import { offlineNodeGuests } from '../../../domain/alarms/rules/offlineNodeGuests.ts';
 import { chooseRecovery } from '../../../domain/effective/chooseRecovery.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
+import { hasRun } from '../../changes/workflows/recovery/lostGuests.ts';
 import type { RecoverySources } from '../../changes/workflows/recovery/recoverySources.ts';
 import type { BackupInventory } from '../../collect/backups/backupInventory.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
@@ -37,6 +40,8 @@ export function createRecoverySources({
   clock,
 }: Options): RecoverySources {
   const errorOf = (cluster: string) => collector.records(cluster)?.clusters[0]?.freshness.error ?? null;
+  const ranWhenSaved = (cluster: string, vmid: number): boolean =>
+    hasRun({ setup: inventory.get(cluster)?.guests.get(vmid)?.setup, lastSeenMs: clock.now() });
   return {
     errorOf,
     readStorages: (cluster) => inventory.loadStorages(cluster),
@@ -84,6 +89,14 @@ export function createRecoverySources({
       const isOnline = (node: string): boolean =>
         record.freshness.error === null && records?.nodes.find(({ name }) => name === node)?.online === true;
       return jobs.flatMap((job) => (job.vmid === vmid ? { job, isOnline: isOnline(job.target) } : []));
+    },
+    downVmids(cluster, node) {
+      const entry = alarms.entries().find(({ record }) => record.key === cluster);
+      if (entry === undefined) return [];
+      const { down, unknown } = offlineNodeGuests({ source: alarms.model, entry }, [node]);
+      return [...down, ...unknown.filter(({ id }) => ranWhenSaved(cluster, vmidOf(id)))].map(({ id }) =>
+        vmidOf(id),
+      );
     },
     bestRecovery(coverage, { storage, taken_at: takenAtSeconds, size_bytes: sizeBytes, verification }) {
       const entry = alarms.entries().find(({ record }) => record.key === coverage.cluster);

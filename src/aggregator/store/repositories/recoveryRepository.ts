@@ -41,6 +41,8 @@ const planSchema = z.object({
       followUps: z.array(z.string()).optional(),
     }),
   ),
+  /** What `root` must do for the guests that keep their disks. Those have no copy. */
+  rootStep: z.object({ text: z.string(), commands: z.array(z.string()) }).optional(),
   leftOut: z.array(guestSchema.extend({ reason: z.string() })),
 });
 
@@ -99,6 +101,21 @@ export function recoveryRepository(db: Kysely<StoreSchema>) {
         .values({ run_uuid: runUuid, ...row })
         .onConflict((conflict) => conflict.column('run_uuid').doUpdateSet(row))
         .execute();
+    },
+
+    /** Returns the recoveries that have seen a guest's configuration moved away from their lost node, newest first. */
+    async listMoves(cluster: string, vmid: number): Promise<RecoveryRecord[]> {
+      const steps = await db
+        .selectFrom('recoveries as recovery')
+        .innerJoin('intent_run_items as step', 'step.run_uuid', 'recovery.run_uuid')
+        .select('recovery.run_uuid')
+        .where('recovery.source', '=', cluster)
+        .where('step.op', '=', 'await_move')
+        .where('step.vmid', '=', vmid)
+        .where('step.status', '=', 'skipped')
+        .execute();
+      if (steps.length === 0) return [];
+      return (await list()).filter(({ runUuid }) => steps.some((step) => step.run_uuid === runUuid));
     },
 
     /** Returns the guests that were restored from or to a cluster, or any cluster, newest first. */

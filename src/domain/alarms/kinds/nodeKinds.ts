@@ -23,7 +23,9 @@ export const nodeKinds = {
     description:
       'A node has failed, is isolated, or has not returned from a planned outage. It starts as a warning if the node was powered off in maintenance mode with non-HA guests running. Channels receive it after 20s if the node still responds.',
     severities: ['warning', 'critical'],
-    remedy: remedy.step("Check the node's power and network. The row offers to wake the node."),
+    remedy: remedy.step(
+      "Check the node's power and network. The row offers to recover the guests on shared storage, and to wake the node.",
+    ),
     area: 'nodes',
     order: 30,
     outageRole: 'nodeOutage',

@@ -18,8 +18,8 @@ export const nodeAlarmMessages = defineMessages('nodeAlarm', {
   guestsMayStillBeRunning: 'If only its network has failed, the guests may still be running.',
   notReturned: 'still offline after a planned outage',
   notReturnedWithAge: 'still offline {age} after a planned shutdown',
-  frozenNextStep:
-    'Bring the node back online. If that is not possible, make sure that it stays powered off, and move the configuration files of the frozen guests to another node.',
+  recoverNextStep:
+    'If the node does not come back, make sure that it is powered off, and recover its guests on the other nodes. Guests whose disks are all on shared storage need no backup.',
   noMarginLeft: 'The cluster will lose quorum if it loses another vote.',
 
   joining: 'joining the cluster',

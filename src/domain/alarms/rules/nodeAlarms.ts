@@ -35,6 +35,7 @@ import { recoverGuestsButton } from './recoverGuestsButton.ts';
 import { describeRecovery } from './recoveryText.ts';
 import { wakeButtons } from './replicationButtons.ts';
 import { describeSelfFencing, selfFencingNodes } from './selfFencing.ts';
+import { mayUseSharedDisks } from './sharedDiskGuests.ts';
 
 /**
  * Returns an alarm for each node that has failed, or has not returned from a planned outage in time. It lasts until the
@@ -81,7 +82,7 @@ function respondsWithoutQuorum({ entry }: AlarmContext, { name }: ClusterNode): 
 function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, outage: NodeOutage): Alarm {
   const { source, entry, nowMs } = input;
   const affected = offlineNodeGuests(input, [node.name]);
-  const { down, moved, frozen } = affected;
+  const { down, moved } = affected;
   const sinceMs =
     node.offlineSinceMs === null
       ? outage.seenMs
@@ -112,6 +113,8 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
     returnedOriginals.includes(vmidOf(guestId)) && !originalsWithUnknownCopy.includes(vmidOf(guestId));
   if (isIsolated(node))
     return clusterAlarm(entry, { ...common, ...describeIsolation(input, node, affected) });
+  const offersRecovery = down.length > 0 && !mayBeRunning && !affected.isWaiting;
+  const leadsWithRecovery = offersRecovery && mayUseSharedDisks(input, affected.stranded);
   return clusterAlarm(entry, {
     ...common,
     ...offlineCondition(node, isOverdue),
@@ -124,9 +127,10 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
       describeCephImpactOfOutage(input, node.name),
       isUnverified ? messages.guestsMayStillBeRunning() : null,
     ),
-    nextStep: frozen.length === 0 ? stateMessages.checkPowerAndNetwork() : messages.frozenNextStep(),
+    nextStep: leadsWithRecovery ? messages.recoverNextStep() : stateMessages.checkPowerAndNetwork(),
     guests: mayBeRunning ? withUnknownStatus(affectedGuests(affected)) : affectedGuests(affected),
     actions: [
+      ...(leadsWithRecovery ? [recoverGuestsButton(id, true)] : []),
       { label: alarmMessages.whatIf(), action: { kind: 'whatIf', id } },
       ...keepOffButtons(
         input,
@@ -134,7 +138,7 @@ function offlineNodeAlarm(input: AlarmContext, id: string, node: ClusterNode, ou
         affected.replaced.filter(({ id }) => !hasOwnAlarm(id)),
       ),
       ...wakeButtons(input, node.name),
-      ...(down.length > 0 && !mayBeRunning && !affected.isWaiting ? [recoverGuestsButton(id)] : []),
+      ...(offersRecovery && !leadsWithRecovery ? [recoverGuestsButton(id)] : []),
     ],
   });
 }

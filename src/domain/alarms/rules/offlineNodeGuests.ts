@@ -32,6 +32,8 @@ export interface OfflineNodeGuests extends RecoveryStatus {
   readonly stillRunning: readonly AlarmGuest[];
   /** The guests whose recovered copies have taken their place. */
   readonly replaced: readonly AlarmGuest[];
+  /** The guests that are down, and that HA will not start. */
+  readonly stranded: readonly AlarmGuest[];
   /** Whether HA still has to recover a resource from these nodes. */
   readonly isWaiting: boolean;
 }
@@ -46,7 +48,7 @@ export function isIntentionalOutage(input: AlarmContext, name: string): boolean 
 
 /** Collects the guests of the named nodes and their predicted outcomes. Nodes that are online are skipped. */
 export function offlineNodeGuests(
-  { source, entry }: AlarmContext,
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
   names: readonly string[],
 ): OfflineNodeGuests {
   const nodes = names.flatMap((name) => {
@@ -67,6 +69,7 @@ export function offlineNodeGuests(
   const resources = nodes.flatMap((node) => node.resources);
   const remaining = nodes.flatMap((node) => node.down).sort(byVmid);
   const starting = nodes.flatMap((node) => node.starting);
+  const notStarted = nodes.flatMap((node) => node.notStarted);
   const unknown = nodes.flatMap((node) => node.unknown);
   const managed = new Map(
     resources
@@ -81,7 +84,11 @@ export function offlineNodeGuests(
     predicted === undefined ? null : [...predicted.values()].filter(({ sid }) => managed.has(sid));
   const recoveries = nodes.flatMap(({ id }) => failoverOf(source, entry, id)?.recovery.atMs ?? []);
   return {
-    down: [...remaining, ...starting, ...nodes.flatMap((node) => node.failed)].sort(byVmid),
+    down: [...remaining, ...starting, ...nodes.flatMap((node) => node.failed), ...notStarted].sort(byVmid),
+    stranded: [
+      ...remaining.filter(({ id, isManaged }) => !isManaged || isFrozenGuest(source, id)),
+      ...notStarted,
+    ],
     isWaiting: resources.some(isRecoverable),
     outcomes,
     replicaNotes: describeOutageReplicas({ source, entry }, names, outcomes ?? []),
@@ -95,6 +102,7 @@ export function offlineNodeGuests(
     unknown,
     stillRunning: nodes.flatMap((node) => node.stillRunning),
     replaced: nodes.flatMap((node) => node.replaced),
+    notStarted: notStarted.map(({ name }) => name),
     unknownCount: unknown.length,
     frozen: resources.filter(isFrozen).map(({ name, sid }) => nameText(name ?? sid)),
     moved: { all: sum('all'), running: sum('running'), starting: starting.length },
@@ -132,6 +140,10 @@ function isFrozen(resource: HaResource): boolean {
   return resource.state === 'freeze' && shouldBeRunning(resource);
 }
 
+function isFrozenGuest(source: AlarmSource, id: string): boolean {
+  return source.resource(source.resourceIdOf(id) ?? '')?.state === 'freeze';
+}
+
 /** Returns the name of a resource, with its actual or requested state if that keeps HA from starting it. */
 function nameWithBlockingState(resource: HaResource): string {
   const name = nameText(resource.name ?? resource.sid);
@@ -160,35 +172,51 @@ function resourcesOn(
 
 /**
  * Counts the guests that were running on an offline node and have been moved. Those that HA has not started yet are
- * still down, and those whose storage is blocked do not count as running.
+ * still down, as are those that `root` has moved, until they run. Those whose storage is blocked do not count as running.
  */
 function countMovedGuests(
   source: AlarmSource,
   entry: ClusterEntry,
   node: ClusterNode,
   unmoved: ReadonlyMap<string, UnmovedGuest>,
-  { runningGuests }: NodeOutage,
+  { runningGuests, resumedGuests }: NodeOutage,
 ): {
   readonly all: number;
   readonly running: number;
   readonly starting: readonly DownGuest[];
   readonly failed: readonly DownGuest[];
+  readonly notStarted: readonly DownGuest[];
 } {
-  const moved = [...runningGuests].filter((id) => !unmoved.has(id) && nodeOf(source, id) !== node.name);
+  const moved: string[] = [];
+  const notStarted: DownGuest[] = [];
+  for (const id of runningGuests) {
+    if (unmoved.has(id)) continue;
+    const guest = source.guest(id);
+    const isElsewhere = guest !== undefined && guest.node !== node.name && guest.status !== 'running';
+    if (isElsewhere && !resumedGuests.has(id) && !isFollowedByHa(source, id))
+      notStarted.push({ id, ...namesOf(guest), isManaged: false });
+    else if (nodeOf(source, id) !== node.name) moved.push(id);
+  }
   const starting: DownGuest[] = [];
   const failed: DownGuest[] = [];
   let running = 0;
   for (const id of moved) {
     const resource = source.resource(source.resourceIdOf(id) ?? '');
     const guest = source.guest(id);
-    if (resource === undefined ? guest?.status === 'running' : resource.state === 'started')
+    if (isFollowedByHa(source, id) ? resource?.state === 'started' : guest?.status === 'running')
       running += source.index(entry.id).health(id)?.runState === 'frozen' ? 0 : 1;
     else if (resource !== undefined && guest !== undefined && isRecoverable(resource))
       starting.push({ id, ...namesOf(guest), isManaged: true });
     else if (resource?.state === 'error' && guest?.status === 'stopped')
       failed.push({ id, ...namesOf(guest), isManaged: true });
   }
-  return { all: moved.length, running, starting, failed };
+  return { all: moved.length, running, starting, failed, notStarted };
+}
+
+/** Whether HA acts on a guest. It keeps a frozen one on the offline node, even after its configuration was moved. */
+function isFollowedByHa(source: AlarmSource, id: string): boolean {
+  const resource = source.resource(source.resourceIdOf(id) ?? '');
+  return resource !== undefined && resource.state !== 'freeze' && requestedStateOf(resource) !== 'ignored';
 }
 
 interface UnmovedGuest extends AlarmGuest {

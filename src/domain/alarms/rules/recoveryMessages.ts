@@ -19,6 +19,7 @@ export const recoveryMessages = defineMessages('recovery', {
   notRecoverable: '{name} will not be recovered. {reason}',
   uncertain: '{name} might not be recovered. {reason}',
   waiting: 'Recovery of {name} is blocked. {reason}',
+  notStarted: '{count} {count:guest was|guests were} moved to another node, but not started ({names}).',
   frozen:
     '{count} HA {count:guest is|guests are} frozen ({names}) and will not be recovered on another node.',
   sameForOthers: 'The same applies to {names}.',

@@ -22,6 +22,8 @@ export interface RecoveryStatus {
   readonly failingStorages: string | null;
   /** The names of the non-HA guests that were running on it. */
   readonly unmanaged: readonly string[];
+  /** The names of the guests whose configuration was moved without HA, and that have not run since. */
+  readonly notStarted?: readonly string[];
   /** How many of its running guests were moved to other nodes, and how many of those are running or starting. */
   readonly moved: { readonly all: number; readonly running: number; readonly starting: number };
   /** The number of guests for which it is unknown whether they were running. */
@@ -43,11 +45,15 @@ const maxNames = 3;
  * come first, because rows and notifications cut off the end of the text.
  */
 export function describeRecovery(status: RecoveryStatus, nowMs: number): string {
+  const { notStarted = [] } = status;
   const blocked = (status.outcomes ?? []).filter(
     ({ outcome }) => outcome !== 'recovers' && outcome !== 'stays' && outcome !== 'reassigned',
   );
   const sentences = [
     ...describeOtherGuests(status),
+    ...(notStarted.length === 0
+      ? []
+      : [messages.notStarted({ count: notStarted.length, names: formatNameList(notStarted, maxNames) })]),
     ...describeBlockedGuests(blocked),
     ...describeMovedGuests(status),
     ...(status.replaced?.length ? [messages.replaced({ count: status.replaced.length })] : []),

@@ -92,7 +92,10 @@ export const loadRecoveryForm: FormLoader = async (context, clusterId) => {
       const isWaiting =
         !plan.is_complete &&
         plan.guests.length > 0 &&
-        plan.guests.every(({ backups, is_restored: isRestored }) => backups.length === 0 && !isRestored);
+        plan.guests.every(
+          ({ backups, is_restored: isRestored, is_moved: isMoved }) =>
+            backups.length === 0 && !isRestored && !isMoved,
+        );
       const dueAtMs = context.clock.now() + recheckMs;
       return {
         view: () => view,

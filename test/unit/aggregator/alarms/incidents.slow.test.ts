@@ -321,7 +321,7 @@ describe('alarms in a simulated incident', () => {
     await cluster.run(20_000);
     const [alarm] = cluster.alarms('nodeLost');
     assert.match(alarm?.explanation ?? '', messagePattern(recoveryMessages.frozen, { count: 3 }));
-    assert.equal(alarm?.nextStep, nodeAlarmMessages.frozenNextStep());
+    assert.equal(alarm?.nextStep, nodeAlarmMessages.recoverNextStep());
     // Arming HA does not help, so the alarm must not change.
     cluster.command((world, now) => world.arm(now));
     await cluster.run(5 * minute);

@@ -21,7 +21,8 @@ import { settingConflicts } from './settingConflicts.ts';
 
 /** Predicts whether a guest can start on its node, with its pending changes applied. */
 
-const obstacleCodes: Readonly<Record<GuestObstacle['cause'], string>> = {
+/** The code of the finding for each cause. */
+export const obstacleCodes: Readonly<Record<GuestObstacle['cause'], string>> = {
   storageMissing: 'storage_unknown',
   storageDisabled: 'storage_disabled',
   storageContent: 'storage_content',

@@ -9,6 +9,7 @@ import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
 import { guardJobEdit, guardRetention } from './backups/retentionRules.ts';
 import { guardBoot } from './duplicates/guardBoot.ts';
+import { guardFormerNode, guardLostNode } from './duplicates/lostNodeRules.ts';
 import { guardRun } from './duplicates/runRules.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
@@ -84,7 +85,11 @@ async function guardEffect(
   const guest = { kind, vmid, node: node ?? '', name };
   switch (effect.kind) {
     case 'runGuest':
-      return guardRun(probe, vmid, effect);
+      return (
+        (await (effect.movedFrom === undefined
+          ? guardFormerNode(probe, vmid)
+          : guardLostNode(api, effect.movedFrom))) ?? guardRun(probe, vmid, effect)
+      );
     case 'stopGuest':
       return firstRefusal(stopRules, { probe, guest });
     case 'restartGuest': {

@@ -35,6 +35,16 @@ export const guardMessages = defineFindings('guard', {
   replacementStartsAtBoot: '{guest} on {cluster} has Start at boot. Turn that off first.',
   sourceLostMeanwhile:
     'The original of this guest can no longer be checked. Repeat the recovery, and confirm that it is off.',
+  lostNodeUndecided: 'The cluster does not report quorum, so {node} may still be running its guests.',
+  regainQuorum: 'Restore quorum, and try again.',
+  lostNodeIsMember: '{node} is not reported as offline.',
+  checkGuestsOnNode:
+    'If {node} has booted again, start the guest as usual. If it was never off, reboot it first, because a moved guest may still run there.',
+  neverOff:
+    'A recovery moved this guest away from {node}, which has not been off since, and may still run it.',
+  rebootFormerNode: 'Two copies would destroy its disks. Reboot or power off {node} first.',
+  lostNodeResponds: '{node} has left the cluster, but still responds, so its guests may be running.',
+  powerOffLostNode: 'Two copies of a guest would destroy its disks. Power off {node}, and try again.',
 
   otherGuest: '{volume} is the backup of another guest with this VMID. Choose another one.',
   noData: '{volume} contains none of the disks. Choose it explicitly to restore only the settings.',

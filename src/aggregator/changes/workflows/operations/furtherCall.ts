@@ -1,9 +1,9 @@
 import type { ChangeResult } from '../../execution/changeResult.ts';
 import { unsentRecord } from '../../execution/runs/sentRecord.ts';
-import type { GuestSubject } from './guestSubject.ts';
 import type { FollowUpContext, Operation } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
 import { sendOperationCall } from './sendOperationCall.ts';
+import type { Subject } from './subject.ts';
 
 /**
  * Sends a further call of a step, and verifies its effect. It stores no send time, and the caller checks the preconditions.
@@ -11,10 +11,10 @@ import { sendOperationCall } from './sendOperationCall.ts';
  *
  * @param sentMs when a process that has since stopped sent the call, which is then only verified
  */
-export async function runFurtherCall<Options>(
+export async function runFurtherCall<Target extends Subject, Options>(
   { cluster, clock, taskRunner, stepId, isStopped, onTask }: FollowUpContext,
-  guest: GuestSubject,
-  operation: Operation<GuestSubject, Options>,
+  guest: Target,
+  operation: Operation<Target, Options>,
   options: Options,
   sentMs: number | null = null,
 ): Promise<ChangeResult> {
@@ -27,7 +27,7 @@ export async function runFurtherCall<Options>(
     saveChoice: async ({ remark: _remark, ...choice }) =>
       Object.keys(choice).length > 0 ? unsupported() : undefined,
   });
-  let record = { ...unsentRecord, sentMs, statusBefore: guest.status };
+  let record = { ...unsentRecord, sentMs, statusBefore: guest.status ?? null };
   const context = { cluster, isStopped, onTask };
   const job = new OperationJob({
     operation,

@@ -10,6 +10,7 @@ import { readRunningGuests } from '../../checks/feasibility/stopWarnings.ts';
 import { settingName } from '../../checks/findings/describeSetting.ts';
 import { effectMessages as messages } from '../../checks/findings/findingMessages.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
+import { movedGuestMessages } from './definitions/movedGuestMessages.ts';
 import type { Subject } from './subject.ts';
 
 /** What each operation is meant to do, which its other findings take for granted. */
@@ -157,6 +158,9 @@ const mainEffects: Readonly<Record<OperationName, MainEffects>> = {
     ...(options.delete_copy === true ? [messages.deletesCopy.finding()] : []),
   ],
   configure: always(messages.configures),
+  await_move: always(movedGuestMessages.awaitsMove),
+  start_moved: always(messages.starts),
+  unfreeze: always(movedGuestMessages.unfreezes),
   set_boot: always(messages.setsBoot),
   ensure_pool: ({ text }) => [messages.createsPool.finding({ pool: text('pool') })],
   download_image: downloads,

@@ -5,6 +5,7 @@ import {
 } from '../../../../contract/operate/guest/guestOperations.ts';
 import type { OperationName, OperationOptions } from '../../../../contract/operate/operations.ts';
 import { addToBackupJob } from './definitions/addToBackupJob.ts';
+import { awaitMove } from './definitions/awaitMove.ts';
 import { backup } from './definitions/backup.ts';
 import {
   disableReplication,
@@ -44,6 +45,7 @@ import { setRetention } from './definitions/setRetention.ts';
 import { deleteSnapshot, snapshot } from './definitions/snapshots.ts';
 import { startService } from './definitions/startService.ts';
 import { testRestore } from './definitions/testRestore.ts';
+import { unfreeze } from './definitions/unfreeze.ts';
 import { guestOperation } from './guestOperation.ts';
 import type { Operation } from './operation.ts';
 import type { Subject } from './subject.ts';
@@ -100,6 +102,9 @@ const implementations: Partial<Implementations> & Omit<Implementations, GuestOpe
   delete_ha_rule: ruleOperations.remove,
   restore,
   configure,
+  await_move: awaitMove,
+  start_moved: start,
+  unfreeze,
   set_boot: setBoot,
   remove_from_backup_job: removeFromBackupJob,
   start_service: startService,

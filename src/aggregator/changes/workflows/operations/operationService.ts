@@ -142,7 +142,7 @@ export class OperationService {
       ),
     );
     // A single operation is not resumed after an interruption, because the user may no longer expect it to run.
-    const canContinue = steps.length > 1 || drainNode !== null;
+    const canContinue = steps.length > 1 || drainNode !== null || steps[0]?.name === 'await_move';
     return runs.begin(
       {
         uuid: runUuid,

@@ -11,6 +11,7 @@ import type { ItemExecutor, RunWork } from '../../execution/runs/runWorker.ts';
 import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
 import { findGuest } from '../../facts/cluster/guestState.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
+import { movePending } from './definitions/awaitMove.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import { alreadyMigratingBlocker } from './migrationTargets.ts';
 import { operationStepMessages } from './operationStepMessages.ts';
@@ -33,7 +34,7 @@ export interface OperationWorkOptions {
 const otherRunReason = 'migrating_in_other_run';
 
 /** Failure reasons that every drain or bulk run retries. */
-const temporaryReasons = new Set([otherRunReason, 'journal_unavailable']);
+const temporaryReasons = new Set([otherRunReason, 'journal_unavailable', movePending]);
 /**
  * Failure reasons that an interrupted run also retries, because the outage that stopped the aggregator may have
  * affected the cluster.
@@ -54,10 +55,12 @@ export function createOperationWork(options: OperationWorkOptions): RunWork {
       drainNode === null ? options.executeStep : skipIfAlreadyMigrated(drainNode, options),
       options,
     ),
-    shouldRetry: ({ reason }, hasTimedOut) =>
+    shouldRetry: ({ reason, op }, hasTimedOut) =>
       canContinue &&
       reason !== null &&
       (temporaryReasons.has(reason) ||
+        // One failed read among hundreds must not end the wait.
+        (op === 'await_move' && (reason === 'cluster_unreachable' || reason === 'no_quorum')) ||
         (wasInterrupted && (clusterWideReasons.has(reason) || (perNodeReasons.has(reason) && !hasTimedOut)))),
     ...(wasInterrupted ? { blocker: () => unreachableReason(cluster) } : {}),
     ...(drainNode === null

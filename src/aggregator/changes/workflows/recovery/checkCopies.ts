@@ -71,6 +71,8 @@ export async function checkCopies(
     if (await applyCopy(context, draft, address, copy, own.includes(address))) return;
   }
 
+  // It is its own original.
+  if (draft.move !== undefined) return;
   if (guest.isObsolete && !guest.isRequested && draft.existing === undefined)
     return skip(draft, messages.goneEarlier());
   const state = await copies.read(original);

@@ -14,7 +14,7 @@ export async function foreseeRights(
   drafts: readonly GuestDraft[],
   areBackupsHidden: boolean,
 ): Promise<void> {
-  const blocked = drafts.filter(({ status }) => status === 'blocked');
+  const blocked = drafts.filter(({ status, move }) => status === 'blocked' && move === undefined);
   for (const { guest, placement } of blocked) await checkUsualSteps(context, { ...guest, ...placement });
   if (blocked.some(({ backup }) => backup === undefined) && (areBackupsHidden || context.listings.size === 0))
     await checkBackupAccess(context);

@@ -14,6 +14,7 @@ import type { LostHardware } from '../../../../domain/hardware/lostHardware.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { allocatedDisks, type SavedDisk } from '../../../../pve/savedConfig.ts';
+import type { StartNeed } from '../../../../pve/startNeeds.ts';
 import { readNumber } from '../../../../pve/values.ts';
 import type { SavedGuest } from '../../../collect/backups/backupInventory.ts';
 import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
@@ -121,6 +122,21 @@ export function doubtResult(code: string, doubt: string, explanation: string): R
   };
 }
 
+/** How a guest whose disks are all shared gets to another node. */
+export interface Move {
+  readonly from: string;
+  /** Set if its configuration has already been moved there. */
+  readonly currentNode?: string;
+  /** A text that identifies its configuration. */
+  readonly mark: string;
+  readonly storages: readonly string[];
+  readonly needs: readonly StartNeed[];
+  /** Whether `needs` includes its images, scripts and mappings, which are not saved. */
+  readonly hasAllNeeds: boolean;
+  /** Set if HA has frozen it: the state to request on its new node. */
+  haState?: 'started' | 'stopped' | 'disabled';
+}
+
 /** The plan for one guest, which each stage of the planner adds to. */
 export interface GuestDraft {
   readonly guest: LostGuest;
@@ -142,11 +158,25 @@ export interface GuestDraft {
   backup?: InspectedBackup;
   /** Its copy on the target, if that exists already. */
   existing?: FoundCopy & { readonly isRunning: boolean };
+  /** Set if it needs no backup. */
+  move?: Move;
   placement?: Placement;
 }
 
 export type InspectedDraft = GuestDraft & { readonly backup: InspectedBackup };
 export type PlacedDraft = InspectedDraft & { readonly placement: Placement };
+
+export type MovingDraft = GuestDraft & { readonly move: Move };
+export type MovedDraft = MovingDraft & { readonly placement: Placement };
+
+/** Whether a guest keeps its disks, and nothing has ruled it out so far. */
+export function isMoving(draft: GuestDraft): draft is MovingDraft {
+  return draft.move !== undefined && draft.status === 'ready';
+}
+
+export function isMoved(draft: GuestDraft): draft is MovedDraft {
+  return isMoving(draft) && draft.placement !== undefined;
+}
 
 /** Whether a guest has a backup, and nothing has ruled it out so far. */
 export function isViable(draft: GuestDraft): draft is InspectedDraft {
@@ -179,6 +209,11 @@ export function sizeOf({ listEntry: { kind }, config }: InspectedBackup): {
     memoryBytes: guestSize(kind, config.values).memoryBytes,
     diskBytes: totalBytes(allocatedDisks(kind, config)),
   };
+}
+
+/** Returns the configured memory of a guest; `null` if it is not known. */
+export function memoryOf({ backup, guest }: GuestDraft): number | null {
+  return backup ? sizeOf(backup).memoryBytes : (guest.setup?.memoryBytes ?? null);
 }
 
 export function totalBytes(disks: readonly SavedDisk[]): number {

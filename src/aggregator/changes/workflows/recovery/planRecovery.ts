@@ -21,10 +21,13 @@ import { wasInUse } from './lostGuests.ts';
 import { findLostSettings } from './lostSettings.ts';
 import { MissingRights } from './missingRights.ts';
 import { placeGuest } from './placeGuest.ts';
+import { placeMove } from './placeMove.ts';
 import {
   addFindings,
   type GuestDraft,
   type InspectedDraft,
+  isMoved,
+  isMoving,
   isPlaced,
   isViable,
   type NodeLookup,
@@ -35,6 +38,7 @@ import {
 import { planSettings } from './planSettings.ts';
 import { isFinished } from './runSteps.ts';
 import { selectLostGuests } from './selectGuests.ts';
+import { selectMoves } from './selectMoves.ts';
 import { startServersFirst } from './startServersFirst.ts';
 import { markSuperseded } from './supersededGuests.ts';
 import type { TargetListing } from './targetBackups.ts';
@@ -114,6 +118,10 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     (choices.source === choices.target
       ? nodes.find((node) => node === facts.guests.get(vmid)?.node)
       : undefined);
+  for (const draft of drafts.filter(isMoving)) {
+    await placeMove(context, room, draft, nodeOf);
+    if (isMoved(draft)) placedOn.set(draft.guest.vmid, draft.placement.node);
+  }
   for (const [draft, vmid] of await assignVmids(context, drafts, inputs.queuedVmids)) {
     await placeGuest(context, room, draft, vmid, nodeOf);
     if (isPlaced(draft)) placedOn.set(draft.guest.vmid, draft.placement.node);
@@ -173,8 +181,9 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
       start: false,
     }),
   );
+  await selectMoves(context, drafts);
   await forEachBounded(
-    drafts.filter(({ status }) => status === 'ready'),
+    drafts.filter(({ status, move }) => status === 'ready' && move === undefined),
     maxConcurrentGuests,
     async (draft) => {
       try {
@@ -194,7 +203,10 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
         draft.start = guest.choices.start ?? (guest.doubt === undefined && wasInUse(guest, backup));
     },
   );
-  markSuperseded(context, drafts);
+  markSuperseded(
+    context,
+    drafts.filter(({ move }) => move === undefined),
+  );
   await forEachBounded(
     drafts.filter(({ status }) => status !== 'skipped'),
     maxConcurrentGuests,

@@ -23,8 +23,9 @@ import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { savedIdentityOf, vmidsOf } from './lostGuests.ts';
 import { acceptsNewBackups } from './planBackupJobs.ts';
-import { dataGapsOf, type GuestDraft, isPlaced, sizeOf } from './planContext.ts';
+import { dataGapsOf, type GuestDraft, isMoved, isPlaced, memoryOf, sizeOf } from './planContext.ts';
 import type { DraftPlan } from './planRecovery.ts';
+import { sharedDiskMessages } from './sharedDiskMessages.ts';
 import { storageCommands } from './storageCommands.ts';
 
 /** Presents a plan to its caller. */
@@ -46,6 +47,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
   const possible = count('ready') + count('standby');
   const incomplete = drafts.filter(isIncomplete).length;
   const partial = drafts.filter((draft) => isPlaced(draft) && omitsSetting(draft)).length;
+  const moved = drafts.filter(isMoved);
   const summary = joinSentences(
     drafts.length === 0 ? messages.noGuests({ place }) : null,
     possible === 0
@@ -57,6 +59,7 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
           memory: planned(room.nodes),
           disks: planned(room.storages),
         }),
+    moved.length === 0 ? null : sharedDiskMessages.movedCount({ count: moved.length }),
     partial === 0 ? null : messages.partialCount({ count: partial }),
     ...(['standby', 'blocked', 'recovered', 'skipped'] as const).map((status) =>
       count(status) === 0 ? null : messages[`${status}Count`]({ count: count(status) }),
@@ -66,6 +69,11 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
   const needsConfirmation = drafts.some(
     (draft) => draft.status === 'ready' && draft.start && draft.needsConfirmation,
   );
+  const confirm =
+    moved.length > 0
+      ? sharedDiskMessages.confirm.finding({ node: place })
+      : needsConfirmation && messages.confirm.finding({ place });
+  const needsRoot = moved.some(({ move }) => move.currentNode === undefined);
   const warnings = warningsOf(plan);
   return {
     summary,
@@ -80,13 +88,12 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
     warnings: warnings.map(({ explanation }) => explanation),
     ranked_findings: worstFirst([
       effectMessages.recovers.finding({ count: count('ready'), target: choices.target }),
-      ...(needsConfirmation ? [messages.confirm.finding({ place })] : []),
+      ...(confirm ? [confirm] : []),
+      ...(needsRoot ? [sharedDiskMessages.needsRoot.finding()] : []),
       ...drafts.flatMap(guestFindings),
       ...warnings,
     ]),
-    confirmation: needsConfirmation
-      ? { prompt: messages.confirm({ place }), phrase: `${place} is off` }
-      : null,
+    confirmation: confirm ? { prompt: confirm.explanation, phrase: `${place} is off` } : null,
     guests: drafts.map(toPlannedGuest),
     nodes: room.nodes,
     storages: room.storages,
@@ -208,6 +215,7 @@ function guestFindings(draft: GuestDraft): Finding[] {
   if (draft.status === 'blocked' && blocker !== null)
     return about(subject, [explain(checkMessages.notRecovered.finding(), blocker.message)]);
   if (draft.status !== 'ready') return [];
+  if (draft.move !== undefined) return distinct(findingsIn(draft.findings, subject));
   const takenAt = draft.existing ? null : (draft.backup?.listEntry.taken_at ?? null);
   const { setup, lastSeenMs } = draft.guest;
   const usedUntilMs = setup?.wasRunning === false ? (setup.stoppedAtMs ?? 0) : lastSeenMs;
@@ -241,9 +249,14 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
     status,
     status_text: findings.some(({ code }) => code === 'root_only')
       ? messages.rootStatus()
-      : messages[`${statusWord(draft)}Status`](),
+      : isMoved(draft)
+        ? sharedDiskMessages.readyStatus()
+        : messages[`${statusWord(draft)}Status`](),
     chosen: guest.choices,
-    is_template: draft.backup?.config.values.template === '1',
+    is_template: draft.move
+      ? guest.listed?.isTemplate === true
+      : draft.backup?.config.values.template === '1',
+    ...(draft.move && { is_moved: true }),
     is_restored: existing !== undefined || status === 'recovered',
     new_vmid: placement?.vmid ?? null,
     node: placement?.node ?? null,
@@ -251,7 +264,7 @@ function toPlannedGuest(draft: GuestDraft): PlannedGuest {
     bridges: placement?.bridges ?? {},
     backup: backup?.volume ?? null,
     taken_at: backup?.taken_at ?? null,
-    memory_bytes: size?.memoryBytes ?? guest.setup?.memoryBytes ?? null,
+    memory_bytes: memoryOf(draft),
     disk_bytes: size?.diskBytes ?? null,
     start: draft.start,
     settings: draft.settings.map(({ label }) => label),
@@ -273,6 +286,8 @@ function statusWord(draft: GuestDraft) {
 }
 
 function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {
+  if (isMoved(draft))
+    return { ...draft.guest.choices, use_shared_disks: true, node: draft.placement.node, start: draft.start };
   if (!isPlaced(draft)) return draft.guest.choices;
   const { vmid, node, storage, bridges } = draft.placement;
   const changed = Object.entries(bridges).filter(([saved, chosen]) => saved !== chosen);

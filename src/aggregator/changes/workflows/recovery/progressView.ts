@@ -8,6 +8,7 @@ import type { RunItemRecord, RunWithItems } from '../../../store/repositories/ru
 import { dependenciesOf, providesGuest, usedVmidsOf } from '../../execution/runs/dependencies.ts';
 import { parseSentRecord } from '../../execution/runs/sentRecord.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { sharedDiskMessages } from './sharedDiskMessages.ts';
 
 /** Derives the progress and the report of a recovery from its run. */
 
@@ -26,7 +27,7 @@ export function toRecoveryProgress(
   const byVmid = groupBy(owned, ({ vmid }) => vmid);
   const rows = record.guests.map((guest) => {
     const steps = byVmid.get(guest.newVmid)?.map(({ item }) => withCause(item, items)) ?? [];
-    const isToStart = record.isDrill ? guest.start : steps.some(({ op }) => op === 'start');
+    const isToStart = record.isDrill ? guest.start : findStart(guest, steps) !== undefined;
     return {
       view: toGuestProgress(record, guest, steps, run.created_at_ms),
       isToStart,
@@ -67,6 +68,9 @@ export function toRecoveryProgress(
       : [],
   );
   const withGaps = record.isDrill ? record.guests.filter(({ followUps }) => followUps?.length).length : 0;
+  const isAwaitingRoot =
+    run.cancel_requested === 0 &&
+    items.some(({ op, ended_at_ms: endedMs }) => op === 'await_move' && endedMs === null);
   const totals = { total: guests.length, target: record.target };
   return {
     run_uuid: record.runUuid,
@@ -96,8 +100,16 @@ export function toRecoveryProgress(
     ended_at: run.ended_at_ms && run.ended_at_ms / 1000,
     all_up_after_seconds: allUp,
     guests,
+    ...(isAwaitingRoot && { root_step: record.rootStep }),
     deletion_request_id: request?.id ?? null,
   };
+}
+
+function findStart(
+  { start }: RecoveryRecord['guests'][number],
+  steps: readonly RunItemRecord[],
+): RunItemRecord | undefined {
+  return steps.find(({ op }) => op === 'start' || op === 'start_moved' || (op === 'unfreeze' && start));
 }
 
 function isDone({ status }: RunItemRecord): boolean {
@@ -119,8 +131,12 @@ function toGuestProgress(
   steps: readonly RunItemRecord[],
   startedMs: number,
 ): GuestProgress {
-  const restore = steps.find(providesGuest);
-  const start = steps.find(({ op }) => op === 'start');
+  const move = steps.find(({ op }) => op === 'await_move');
+  const restore = move ?? steps.find(providesGuest);
+  const start = findStart(guest, steps);
+  const [before, after] = move
+    ? [sharedDiskMessages.waitingStatus, sharedDiskMessages.movedStatus]
+    : [messages.waitingStatus, messages.restoredStatus];
   const open = steps.filter((step) => step.ended_at_ms === null);
   const active = open.find(({ status }) => status === 'running');
   const failures = steps.filter((step) => step.ended_at_ms !== null && !isDone(step));
@@ -134,7 +150,7 @@ function toGuestProgress(
   if (hasFailed) status = 'failed';
   const passed = guest.followUps?.length ? messages.passedWithGapsStatus : messages.passedStatus;
   const texts = {
-    waiting: restore?.ended_at_ms === null ? messages.waitingStatus : messages.restoredStatus,
+    waiting: restore?.ended_at_ms === null ? before : after,
     working:
       upAtMs != null
         ? messages.runningStatus

@@ -29,12 +29,21 @@ import { hashChoices } from './hashChoices.ts';
 import { hasVanished, identityOf, savedIdentityOf } from './lostGuests.ts';
 import { matchesSteps } from './matchesSteps.ts';
 import { NewStorageWaiter } from './newStorageWaiter.ts';
-import { dataGapsOf, type GuestDraft, isPlaced, type PlacedDraft, sizeOf } from './planContext.ts';
+import {
+  dataGapsOf,
+  type GuestDraft,
+  isMoved,
+  isPlaced,
+  type MovedDraft,
+  type PlacedDraft,
+  sizeOf,
+} from './planContext.ts';
 import { type PlanInputs, planRecovery } from './planRecovery.ts';
 import { nameOf, toRecoveryPlan } from './planView.ts';
 import { toRecoveryProgress } from './progressView.ts';
 import type { RecoverySources } from './recoverySources.ts';
 import { planRetirement } from './retireOriginals.ts';
+import { readRootStep } from './rootStep.ts';
 import { drillSteps, recoverySteps } from './runSteps.ts';
 import { storageCommands } from './storageCommands.ts';
 
@@ -115,10 +124,16 @@ export class RecoveryService {
         joinSentences(confirmation.prompt, messages.typePhrase(confirmation)),
       );
 
-    const ready = drafts.filter(isPlaced).filter(({ status }) => status === 'ready');
+    const ready = drafts
+      .filter((draft) => isMoved(draft) || isPlaced(draft))
+      .filter(({ status }) => status === 'ready');
+    const rootStep = await mapReadErrors(
+      target,
+      readRootStep(target.api, ready.filter(isMoved), this.#intent.clock.now()),
+    );
     const concurrency = choices.at_once ?? defaultConcurrency;
     const steps = isDrill
-      ? drillSteps(ready, choices.source !== choices.target)
+      ? drillSteps(ready.filter(isPlaced), choices.source !== choices.target)
       : recoverySteps(ready, concurrency);
     const lease = [`recovery:${choices.source}`, randomUUID()] as const;
     try {
@@ -137,6 +152,7 @@ export class RecoveryService {
         sourceNode: choices.source_node ?? null,
         isConfirmed: confirmation !== null,
         guests: ready.map((draft) => toStoredGuest(draft, choices, isDrill)),
+        rootStep,
         leftOut: drafts.flatMap(toLeftOut),
       });
       await this.#intent.operate.start(withReadRetry(target), actor, { runUuid, steps, concurrency });
@@ -244,7 +260,7 @@ export class RecoveryService {
 }
 
 function toStoredGuest(
-  draft: PlacedDraft,
+  draft: PlacedDraft | MovedDraft,
   choices: RecoveryChoices,
   isDrill: boolean,
 ): RecoveryRecord['guests'][number] {
@@ -253,12 +269,16 @@ function toStoredGuest(
     vmid: guest.vmid,
     kind: guest.kind,
     name: nameOf(draft),
-    identity: existing ? toGuestIdentity(existing.config) : savedIdentityOf(backup),
+    identity: existing
+      ? toGuestIdentity(existing.config)
+      : backup
+        ? savedIdentityOf(backup)
+        : identityOf(guest),
     originalIdentity: identityOf(guest, backup),
     hasVanished: hasVanished(guest, choices),
     newVmid: placement.vmid,
     node: placement.node,
-    diskBytes: existing ? 0 : sizeOf(backup).diskBytes,
+    diskBytes: existing || !backup ? 0 : sizeOf(backup).diskBytes,
     start,
     isRestored: existing !== undefined,
     followUps: [

@@ -1,8 +1,16 @@
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
+import type { OperationName } from '../../../../contract/operate/operations.ts';
 import { parseNics } from '../../../../pve/guestConfig.ts';
 import { withBridges } from '../../execution/guestCalls/restoreCall.ts';
 import type { OrderedStep } from '../operations/queueOperations.ts';
-import { type PlacedDraft, startupOf } from './planContext.ts';
+import {
+  type GuestDraft,
+  isMoved,
+  type MovedDraft,
+  type MovingDraft,
+  type PlacedDraft,
+  startupOf,
+} from './planContext.ts';
 
 /** Turns the guests of a plan into the steps of one run. */
 
@@ -31,9 +39,12 @@ export function drillSteps(drafts: readonly PlacedDraft[], isForeign: boolean): 
  * Returns the steps of a recovery. A step that waits occupies a worker, so each start comes some restores after its own.
  * The run itself makes every step depend on the restore of its guest.
  */
-export function recoverySteps(drafts: readonly PlacedDraft[], concurrency: number): OrderedStep[] {
+export function recoverySteps(
+  drafts: readonly (PlacedDraft | MovedDraft)[],
+  concurrency: number,
+): OrderedStep[] {
   const steps: OrderedStep[] = [];
-  const lastSteps = new Map<PlacedDraft, number[]>();
+  const lastSteps = new Map<GuestDraft, number[]>();
   const append = (chain: readonly OrderedStep[], first: readonly number[] = []): number[] =>
     chain.reduce((previous, step) => [steps.push({ ...step, depends_on: previous }) - 1], [...first]);
   const groups = new Map<number, NonNullable<OrderedStep['after']>>();
@@ -42,16 +53,19 @@ export function recoverySteps(drafts: readonly PlacedDraft[], concurrency: numbe
     if (draft !== undefined) {
       const { order, delayMs } = startupOf(draft);
       const after = [...groups].findLast(([other]) => other < order)?.[1];
-      const chain = startSteps(draft).map((step) => (step.operation === 'start' ? { ...step, after } : step));
-      lastSteps.set(draft, append(chain));
-      if (chain.at(-1)?.operation === 'start')
+      const own = isMoved(draft) ? moveSteps(draft) : startSteps(draft);
+      const chain = own.map((step) => (startsGuest(step) ? { ...step, after } : step));
+      lastSteps.set(draft, append(chain, lastSteps.get(draft)));
+      if (chain.some(startsGuest))
         groups.set(order, [
           ...(groups.get(order) ?? []),
           { step: steps.length - 1, ...(delayMs > 0 && { delayMs }) },
         ]);
     }
     const next = drafts[index];
-    if (next !== undefined && next.existing === undefined) steps.push(restoreStep(next));
+    if (next === undefined) continue;
+    if (isMoved(next)) lastSteps.set(next, append([movedStep(next, 'await_move')]));
+    else if (next.existing === undefined) steps.push(restoreStep(next));
   }
   const rules: OperationStep[] = [];
   for (const draft of drafts)
@@ -62,6 +76,21 @@ export function recoverySteps(drafts: readonly PlacedDraft[], concurrency: numbe
   let after = steps.flatMap(({ operation }, step) => (operation === 'add_to_ha' ? { step } : []));
   for (const rule of rules) after = [{ step: steps.push({ ...rule, after }) - 1 }];
   return steps;
+}
+
+function startsGuest({ operation, options }: OperationStep): boolean {
+  return operation === 'unfreeze' ? options?.state === 'started' : /^start(?:_moved)?$/.test(operation);
+}
+
+/** Returns the steps of a guest that follow the move of its configuration. */
+export function moveSteps(draft: MovingDraft): OperationStep[] {
+  const { haState: state } = draft.move;
+  if (state !== undefined) return [movedStep(draft, 'unfreeze', { state })];
+  return draft.start ? [movedStep(draft, 'start_moved')] : [];
+}
+
+function movedStep({ guest, move }: MovingDraft, operation: OperationName, options = {}): OperationStep {
+  return { operation, vmid: guest.vmid, options: { from: move.from, ...options } };
 }
 
 function restoreStep({ guest, backup, placement: { vmid, node, storage } }: PlacedDraft): OperationStep {

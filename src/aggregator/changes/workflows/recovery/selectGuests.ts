@@ -1,12 +1,15 @@
 import type { SavedGuest } from '../../../collect/backups/backupInventory.ts';
 import { lastIdentityOf } from '../../../collect/backups/backupInventory.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
+import { haStateOf } from '../../facts/cluster/clusterFacts.ts';
 import { readTaskHistory } from '../../facts/cluster/taskHistory.ts';
+import { readHaStatusSnapshot } from '../operations/haStatusSnapshot.ts';
 import { assignChoices } from './assignChoices.ts';
 import { findDoubts, isNewGuest, toDoubt } from './doubtfulGuests.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { isKnownBackup, isOneGuest, isRecoveryOf, matchOf, vmidsOf } from './lostGuests.ts';
 import type { Candidate, LostGuest, PlanContext, StorageGuest } from './planContext.ts';
+import { movedFrom } from './selectMoves.ts';
 import { readStorageGuests } from './storageGuests.ts';
 
 /** Selects the guests of a recovery. One VMID can have had several guests, and one guest several VMIDs. */
@@ -21,8 +24,23 @@ const maxLossDurationMs = 5 * 60_000;
 export async function selectLostGuests(context: PlanContext): Promise<LostGuest[]> {
   const { choices, saved, nodes, isDrill } = context;
   const { source, target, source_node: lostNode, only } = choices;
-  const isLiving = ({ node }: Candidate): boolean =>
-    source === target && !isDrill && node !== lostNode && nodes.includes(node ?? '');
+  const from = choices.use_shared_disks ? movedFrom(context) : undefined;
+  // An earlier run, or root, may have moved a guest without starting it.
+  const down = from === undefined ? [] : context.sources.downVmids(source, from);
+  const services = from === undefined ? [] : (await readHaStatusSnapshot(context.probe.api)).services;
+  const frozen = new Set(
+    [...services].flatMap(([sid, { node }]) => (node === from ? Number(sid.split(':')[1]) : [])),
+  );
+  const isLeftBehind = ({ vmid }: Candidate): boolean =>
+    context.facts.guests.get(vmid)?.haState === 'freeze'
+      ? frozen.has(vmid)
+      : down.includes(vmid) && [null, 'ignored'].includes(haStateOf(context.facts, vmid) ?? null);
+  const isLiving = (guest: Candidate): boolean =>
+    source === target &&
+    !isDrill &&
+    guest.node !== lostNode &&
+    nodes.includes(guest.node ?? '') &&
+    !isLeftBehind(guest);
   const listed = saved.guests.map((row) => ({ ...toCandidate(row, saved.lastSeenMs), listed: row }));
   const vanished = vanishedGuests(context);
   // On a reinstalled node, such a guest is a new one or a copy.
@@ -33,7 +51,7 @@ export async function selectLostGuests(context: PlanContext): Promise<LostGuest[
     vanished.some((row) => row.node === guest.node && (row.vmid === guest.vmid || isOneGuest(row, guest)));
   const recorded = mergeRecords(
     [...listed.filter((row) => !isLiving(row) && !isSuccessor(row)), ...vanished].filter(
-      ({ node }) => only !== undefined || (lostNode ?? node) === node,
+      (row) => only !== undefined || (lostNode ?? row.node) === row.node || isLeftBehind(row),
     ),
   );
   const all =

@@ -15,7 +15,13 @@ import type { ClusterFacts, StorageFacts } from '../../facts/cluster/clusterFact
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasRun } from './lostGuests.ts';
-import { type GuestDraft, type InspectedDraft, type PlanContext, sizeOf, totalBytes } from './planContext.ts';
+import {
+  type GuestDraft,
+  type InspectedDraft,
+  memoryOf,
+  type PlanContext,
+  totalBytes,
+} from './planContext.ts';
 
 /** Another kernel or file system changes the sizes of the same hardware slightly. */
 const tolerance = 0.03;
@@ -63,16 +69,8 @@ export class TargetRoom {
   /** Checks a guest against what the guests before it have left. */
   findings(draft: InspectedDraft, target: RestoreTarget): CheckResult[] {
     const { choices, isDrill } = this.#context;
-    const { node } = target;
-    const memory = needsMemory(draft)
-      ? memoryFindings(node, sizeOf(draft.backup).memoryBytes, this.freeMemory(node))
-      : [];
     return [
-      ...memory.map((found) =>
-        choices.overcommit_memory || this.#hadMemory(draft, node)
-          ? found
-          : toBlocker(found, messages.memoryAdvice(), 'overcommit_memory'),
-      ),
+      ...this.memoryFindings(draft, target.node),
       ...(draft.existing
         ? []
         : this.#spaceFindings(
@@ -83,9 +81,25 @@ export class TargetRoom {
     ];
   }
 
-  reserve(draft: InspectedDraft, { node, storage }: RestoreTarget): void {
+  /** Like {@link findings}, for a guest that needs no space. */
+  memoryFindings(draft: GuestDraft, node: string): CheckResult[] {
+    const memory = needsMemory(draft)
+      ? memoryFindings(node, memoryOf(draft) ?? 0, this.freeMemory(node))
+      : [];
+    return memory.map((found) =>
+      this.#context.choices.overcommit_memory || this.#hadMemory(draft, node)
+        ? found
+        : toBlocker(found, messages.memoryAdvice(), 'overcommit_memory'),
+    );
+  }
+
+  reserveMemory(draft: GuestDraft, node: string): void {
     const row = this.nodes.find(({ name }) => name === node);
-    if (row !== undefined && needsMemory(draft)) row.planned_bytes += sizeOf(draft.backup).memoryBytes;
+    if (row !== undefined && needsMemory(draft)) row.planned_bytes += memoryOf(draft) ?? 0;
+  }
+
+  reserve(draft: InspectedDraft, { node, storage }: RestoreTarget): void {
+    this.reserveMemory(draft, node);
     for (const [name, disks] of draft.existing ? [] : disksByStorage(draft.backup, storage)) {
       const space = this.#storage(node, name);
       if (space !== undefined) space.planned_bytes += totalBytes(disks);
@@ -101,7 +115,7 @@ export class TargetRoom {
   }
 
   /** Whether a reinstalled node has its former memory, and would run no more than it did. */
-  #hadMemory(draft: InspectedDraft, node: string): boolean {
+  #hadMemory(draft: GuestDraft, node: string): boolean {
     const { facts, saved } = this.#context;
     const former = this.#formerNode(draft, node)?.memoryBytes;
     const current = facts.nodes.find(({ name }) => name === node)?.memoryBytes ?? 0;
@@ -112,7 +126,7 @@ export class TargetRoom {
         bytes += row.setup?.memoryBytes ?? 0;
     for (const row of facts.guests.values())
       if (row.node === node && row.status !== 'stopped') bytes -= row.memoryBytes ?? 0;
-    return sizeOf(draft.backup).memoryBytes <= bytes;
+    return (memoryOf(draft) ?? 0) <= bytes;
   }
 
   /** Whether each disk returns to its storage on a reinstalled node, and all that the storage held would fit again. */

@@ -14,18 +14,22 @@ import {
   localZfs,
   nfs,
 } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
+import { moveConfiguration } from '../../../../../src/simulator/world/disasters.ts';
 import { requestsPath } from '../../../../support/alarmLifecycle/freeSpace.ts';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import type { Site } from '../../../../support/alarmLifecycle/site.ts';
 import {
   enterMaintenance,
+  isolate,
   minuteMs,
   operate,
   powerOff,
+  powerOn,
   wait,
 } from '../../../../support/alarmLifecycle/steps.ts';
 import { messagePattern } from '../../../../support/messagePattern.ts';
 import { putDisk } from '../../../../support/putGuest.ts';
+import { freezeLastNode, lostNode, manage } from '../../../../support/recovery/sharedDisks.ts';
 import { checkStep } from '../../../../support/refusals/attempts.ts';
 import { withSite } from '../../../../support/refusals/describeRefusals.ts';
 import { hostAggregatorIn } from '../../../../support/refusals/otherWork.ts';
@@ -120,6 +124,8 @@ const addJob =
 
 const backUp = administer((admin) => admin.backUp(100, { storage: 'nas' }));
 
+const unfreeze = byOperation('unfreeze', 102, { from: lostNode, state: 'started' });
+
 /** No rule refuses an interruption. */
 const table: Record<Exclude<Effect['kind'], 'interruptGuest'>, readonly Row[]> = {
   runGuest: [
@@ -158,6 +164,24 @@ const table: Record<Exclude<Effect['kind'], 'interruptGuest'>, readonly Row[]> =
         byRollingUpdate('sim-n01', 'other_copy_active', messagePattern(guardMessages.secondCopy)),
       ),
       site: { ...oneVm, nodes: 3 },
+    },
+    {
+      site: { addressing: 'everyNode' },
+      stage: [
+        manage(102),
+        freezeLastNode,
+        ({ actualState }) => {
+          for (const vmid of [102, 105]) moveConfiguration(actualState, vmid, 'sim-n01');
+        },
+        wait(minuteMs),
+      ],
+      hazard: [isolate(2), powerOn(2), wait(3 * minuteMs)],
+      code: 'node_responds',
+      paths: [
+        byOperation('start_moved', 105, { from: lostNode }),
+        // It has no command for root, because its later calls depend on checks.
+        { ...unfreeze, previews: { check: unfreeze.previews.check ?? assert.fail() } },
+      ],
     },
   ],
   stopGuest: [
