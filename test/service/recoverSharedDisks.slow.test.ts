@@ -200,6 +200,33 @@ describe('recovering guests with their shared disks', function () {
     });
   });
 
+  it('moves one guest and restores another in the same run', async () => {
+    await open();
+    const [backup] = guestOf(await planFor(site, { ...moveGuests, use_shared_disks: false }), 105).backups;
+    const started = await begin({ guests: [{ vmid: 105, backup: backup?.volume }] });
+    pasteBlock(started);
+    const run = await finishRecovery(site, started);
+    assert.deepEqual([isRunning(guestOf(run, 105).new_vmid ?? 0), nodeOf(site, 105)], [true, lostNode]);
+    assertBack();
+
+    const again = await planFor(site, moveGuests);
+    assert.deepEqual(
+      again.guests.map(({ vmid, status }) => [vmid, status]),
+      [[105, 'recovered']],
+      'its copy runs',
+    );
+  });
+
+  it('pauses while the block is not pasted, and continues when it is resumed', async () => {
+    await open();
+    const paused = await finishRecovery(site, await begin());
+    assert.equal(paused.state, 'paused');
+    pasteBlock(paused);
+    await site.request('POST', `/intent/runs/${paused.run_uuid}/resume`);
+    assert.equal((await finishRecovery(site, paused)).state, 'succeeded');
+    assertBack();
+  });
+
   it('ends the wait when the node returns, and then refuses the block', async () => {
     await open();
     const started = await begin();

@@ -5,7 +5,6 @@ import type { RecoveryProgress } from '../../src/contract/operate/recovery.ts';
 import { nfs } from '../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
-import { recoveryViewMessages } from '../../src/ui/recovery/recoveryViewMessages.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
@@ -80,8 +79,8 @@ describe('the clients of a recovery with shared disks', () => {
     const form = await flows.form().settled();
     flows.answers.push('lab-n03 is off');
     await form.submit();
-    await awaitBlock();
-    await flows.until(() => form.text.includes(recoveryViewMessages.copyCommands()));
+    const block = await awaitBlock();
+    await flows.until(() => block.every((line) => form.text.includes(line)));
     await move();
     await eventually(readRuns, ([run]) => run?.state === 'succeeded');
   });

@@ -44,22 +44,32 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
     drafts.filter((draft) => draft.status === status).length;
   const planned = (rows: readonly { planned_bytes: number }[]): string =>
     formatBytes(rows.reduce((sum, row) => sum + row.planned_bytes, 0));
-  const possible = count('ready') + count('standby');
   const incomplete = drafts.filter(isIncomplete).length;
   const partial = drafts.filter((draft) => isPlaced(draft) && omitsSetting(draft)).length;
   const moved = drafts.filter(isMoved);
+  const restorable = drafts.filter(
+    ({ status, move }) => !move && (status === 'ready' || status === 'standby'),
+  ).length;
   const summary = joinSentences(
     drafts.length === 0 ? messages.noGuests({ place }) : null,
-    possible === 0
+    restorable === 0
       ? null
       : messages.possible({
-          count: possible,
+          count: restorable + moved.length,
           total: drafts.length,
           target: choices.target,
           memory: planned(room.nodes),
           disks: planned(room.storages),
         }),
-    moved.length === 0 ? null : sharedDiskMessages.movedCount({ count: moved.length }),
+    moved.length === 0
+      ? null
+      : restorable > 0
+        ? sharedDiskMessages.movedCount({ count: moved.length })
+        : sharedDiskMessages.allMoved({
+            count: moved.length,
+            total: drafts.length,
+            memory: planned(room.nodes),
+          }),
     partial === 0 ? null : messages.partialCount({ count: partial }),
     ...(['standby', 'blocked', 'recovered', 'skipped'] as const).map((status) =>
       count(status) === 0 ? null : messages[`${status}Count`]({ count: count(status) }),

@@ -10,14 +10,16 @@ import {
 
 /** Texts for the guests that a recovery moves to another node with their shared disks. */
 export const sharedDiskMessages = defineFindings('sharedDisks', {
+  allMoved:
+    '{count} of {total} {total:guest|guests} can be moved to other nodes without a backup, with {memory} of memory.',
   movedCount:
     '{count} {count:keeps its|keep their} disks on shared storage, and {count:needs|need} no backup.',
   readyStatus: 'Ready to move',
   waitingStatus: 'Waiting for root',
   movedStatus: 'Moved',
   confirm: losesData(
-    'Shared disks',
-    'Destroyed if {node} still runs its guests',
+    'Second copy',
+    'Disks will be destroyed if {node} still runs its guests',
     'If {node} still runs a guest, a second copy will destroy its disks. Confirm that {node} is powered off and will stay off.',
   ),
   needsRoot: later(
@@ -82,5 +84,5 @@ export const moveBlockMessages = defineMessages('moveBlock', {
   otherDisks:
     'It has a disk that the plan did not check. Cancel the recovery, and repeat it without this guest.',
   moveFailed: 'Its file could not be moved. Paste the block again.',
-  done: 'The guests are on their new nodes. The recovery will now start them.',
+  done: 'The guests are on their new nodes. The recovery will start them. If it has paused, resume it.',
 });
