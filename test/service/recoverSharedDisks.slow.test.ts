@@ -194,6 +194,7 @@ describe('recovering guests with their shared disks', function () {
   it('restores a guest with local disks, and does not lead with that', async () => {
     await open(freezeLastNode, [], { storage: 'local-zfs', guests: 6 });
     assert.equal((await alarm()).nextStep === nodeAlarmMessages.recoverNextStep(), false);
+    assert.ok(codesOf(await planFor(site, moveGuests), 102).includes('ha_holds_guest'));
     assert.partialDeepStrictEqual(guestOf(await planFor(site, moveGuests), 105), {
       status: 'ready',
       start: true,

@@ -30,7 +30,13 @@ export async function selectMoves(context: PlanContext, drafts: readonly GuestDr
     else if (own.use_shared_disks)
       addFindings(draft, blocked('not_movable', messages.notMovable({ reason: move })));
     else if (from !== undefined && draft.guest.listed !== undefined)
-      addFindings(draft, note('not_movable', messages.notMovable.finding({ reason: move })));
+      addFindings(
+        draft,
+        note('not_movable', messages.notMovable.finding({ reason: move })),
+        ...(context.facts.guests.get(draft.guest.vmid)?.haState === 'freeze'
+          ? [blocked('ha_holds_guest', messages.haHoldsIt({ state: 'freeze' }))]
+          : []),
+      );
   }
   const moves = drafts.flatMap((draft) => (draft.move ? { draft, move: draft.move } : []));
   if (from === undefined || moves.length === 0) return;
