@@ -237,6 +237,16 @@ describe('recovering guests with their shared disks', function () {
     assert.deepEqual([nodeOf(site, 102), nodeOf(site, 105), haState()], [lostNode, lostNode, 'started']);
   });
 
+  // Proxmox VE 9.2 logs "service 'vm:102' not on this node" twice, and gives up.
+  it('leaves a moved guest in the error state if its node returns before any run has unfrozen it', async () => {
+    await open();
+    moveConfiguration(site.actualState, 102, 'sim-n02');
+    await perform(site, powerOn(2));
+    await site.clock.advance(5 * minuteMs);
+    const { alarms } = await site.request<{ alarms: { kind: string }[] }>('GET', '/fleet/alarms');
+    assert.deepEqual([isRunning(102), alarms.some(({ kind }) => kind === 'resourceError')], [false, true]);
+  });
+
   it('starts nothing if the node responds after the move', async () => {
     await open(freezeLastNode, [], { addressing: 'everyNode' });
     const started = await begin();
