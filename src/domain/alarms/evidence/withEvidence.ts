@@ -71,7 +71,7 @@ export function withEvidence(entry: ClusterEntry, alarm: Alarm, read: AlarmEvide
   };
 }
 
-/** Once the storage's own error is quoted, the command that would show it is of no use. */
+/** Once the storage's own error is quoted, the command that would show it only serves to check a repair. */
 function withStorageError(entry: ClusterEntry, alarm: Alarm, subjects: readonly SubjectEvidence[]): Alarm {
   const subject = subjects.find(({ failures }) => failures.length > 0);
   const storage = entry.connection.connection.store
@@ -88,7 +88,11 @@ function withStorageError(entry: ClusterEntry, alarm: Alarm, subjects: readonly 
       ...(storage.type === 'dir' || storage.type === 'btrfs'
         ? commandButtons(nodeId, 'mount -a', messages.mountAll())
         : []),
-      ...alarm.actions.filter(({ action }) => action.kind !== 'nodeCommand' || action.command !== diagnosis),
+      ...alarm.actions.map((button) =>
+        button.action.kind === 'nodeCommand' && button.action.command === diagnosis
+          ? { ...button, isPremature: true }
+          : button,
+      ),
     ],
   };
 }

@@ -206,7 +206,7 @@ function fixButtons(
     case 'disk':
       return guest.kind === 'qemu' && guest.status !== 'stopped' && name.includes('/')
         ? command(
-            shellLine`find /proc/$(cat /run/qemu-server/${guest.vmid}.pid)/fd -lname '*(deleted)' -ls`,
+            shellLine`find /proc/$(cat /run/qemu-server/${guest.vmid}.pid)/fd -lname '*(deleted)' ! -lname '/memfd:*' -ls`,
             messages.findOpenDisk(),
             messages.openDiskAdvice(),
           )

@@ -79,7 +79,7 @@ describe('the causes and the first fixes of publicly reported failures', functio
   });
 
   it('does not send the user to look for a storage error that it quotes', async () => {
-    assert.deepEqual((await play('mount-killed')).rows.storageUnavailable?.remedies, ['mount']);
+    assert.deepEqual((await play('mount-killed')).rows.storageUnavailable?.remedies, ['mount', 'pvesm']);
   });
 
   it('files a storage under the stopped guest that serves it, and starts that guest first', async () => {

@@ -66,7 +66,9 @@ describe('the active alarms on the Alarms page', () => {
       [101, 106, 111].map((vmid) => ({ kind: 'open', id: `guest:c0.prod/${vmid}` })),
     );
     assert.equal(lineText(lines.get(messages.nextStep()) ?? ''), stateMessages.checkPowerAndNetwork());
-    assert.deepEqual(buttons.buttons.find(({ label }) => label === messages.recentChanges())?.action, {
+    const [actions] = view.lists()[0]?.rows[0]?.cells.at(-1) ?? [];
+    const menu = typeof actions === 'object' && 'menu' in actions ? actions.menu.groups.flat() : [];
+    assert.deepEqual(menu.find(({ label }) => label === messages.recentChanges())?.action, {
       kind: 'timeline',
       id: 'node:c0.prod/pve2',
       vmids: [101, 106, 111],
