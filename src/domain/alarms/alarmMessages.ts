@@ -68,10 +68,10 @@ export const alarmMessages = defineMessages('alarm', {
 export const alarmStatusMessages = defineMessages('alarmStatus', {
   critical: '{count} critical',
   warning: '{count} {count:warning|warnings}',
-  acknowledgedCount: '{count} acknowledged',
+  acknowledgedCount: '{count} silenced',
 
-  acknowledged: 'Acknowledged by {user} on {time}.',
-  acknowledgedUntil: 'Acknowledged by {user} on {time}. Expires {until}.',
+  acknowledged: 'Silenced by {user} on {time}.',
+  acknowledgedUntil: 'Silenced by {user} on {time}. Expires {until}.',
   silenced: 'Silenced by {user} on {time}.',
   dismissed: 'Silenced by {user} until {day}, unless it gets worse.',
   silencedUntil: 'Silenced by {user} on {time}. Expires {until}.',

@@ -33,7 +33,7 @@ export const guestStateMessages = defineMessages('guestState', {
   stoppedUnexpectedly: 'Stopped unexpectedly',
   stoppedUnexpectedlyExplanation:
     'No Proxmox task requested that the guest stay off. It crashed, was shut down from within the guest OS, or did not return from a reboot, migration or rollback.',
-  stoppedUnexpectedlyNextStep: 'Start the guest, or acknowledge the alarm to leave it stopped.',
+  stoppedUnexpectedlyNextStep: 'Start the guest, or silence the alarm to leave it stopped.',
   stoppedByRestart: 'The guest has been off since the outage of {node}.',
   noStartAtBoot: 'It is not set to start at boot.',
   optionalGuestNextStep:
@@ -41,7 +41,7 @@ export const guestStateMessages = defineMessages('guestState', {
   startFailed: 'A start failed with "{error}".',
   startFailedNextStep: 'Fix the cause of the failed start, then start the guest.',
   failedToStart: 'Failed to start',
-  failedToStartNextStep: 'Fix the cause and start the guest, or acknowledge the alarm to leave it stopped.',
+  failedToStartNextStep: 'Fix the cause and start the guest, or silence the alarm to leave it stopped.',
   notStartedAtBoot: 'Not running, but should be',
   notStartedAtBootExplanation:
     'The guest is set to start at boot but is not running. No stop task has been recorded since its node booted.',

@@ -187,12 +187,8 @@ function ageCell(alarm: Alarm): Line {
 }
 
 function acknowledgmentSpan(acknowledged: Acknowledgement): Span {
-  const format =
-    acknowledged.silenceId === undefined && !acknowledged.isDismissal
-      ? messages.acknowledgedBy
-      : messages.silencedBy;
   return {
-    coloredText: format({ user: acknowledged.by }),
+    coloredText: messages.silencedBy({ user: acknowledged.by }),
     tone: 'unknown',
     hint: acknowledgementText(acknowledged),
   };

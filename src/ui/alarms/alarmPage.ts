@@ -123,16 +123,7 @@ class AlarmPage extends BasePage implements PageController {
       subtitle: alarmSourceName(model, alarm),
       state: [
         severitySpan(severityOf(alarm)),
-        ...(alarm.acknowledged === null
-          ? []
-          : [
-              {
-                strong:
-                  alarm.acknowledged.silenceId === undefined && !alarm.acknowledged.isDismissal
-                    ? messages.isAcknowledged()
-                    : messages.isSilenced(),
-              },
-            ]),
+        ...(alarm.acknowledged === null ? [] : [{ strong: messages.isSilenced() }]),
       ],
       buttons: [...(fix === undefined ? [] : [{ ...fix, isPrimary: true }]), ...shown],
       menus: [{ label: messages.more(), groups: [menu.filter((button) => !shown.includes(button))] }],

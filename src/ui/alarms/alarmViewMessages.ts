@@ -10,9 +10,8 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   filter: 'Filter alarms',
   all: 'All',
-  unacknowledged: 'Not acknowledged',
-  acknowledged: 'Acknowledged or silenced',
-  isAcknowledged: 'Acknowledged',
+  unacknowledged: 'Not silenced',
+  acknowledged: 'Silenced',
   isSilenced: 'Silenced',
   clearFilters: 'Clear Filters',
   showMore: 'Show More',
@@ -28,8 +27,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   age: 'Age',
   mayHaveStartedEarlier: 'The problem may have started earlier.',
   startUnknown: 'The start time was not reported.',
-  acknowledgment: 'Acknowledgment',
-  acknowledgedBy: 'Acknowledged by {user}',
+  acknowledgment: 'Silence',
   silencedBy: 'Silenced by {user}',
   details: 'Details',
   nextStep: 'Next step',
@@ -80,7 +78,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
 
   alarmTitle: 'Alarm',
   alarmEndedTitle: 'This alarm has ended',
-  acknowledgeNow: 'Acknowledge Now',
+  acknowledgeNow: 'Silence Now',
   otherAlarms: 'Other active alarms ({count})',
   alarmNotFound:
     'This alarm was not found among the active and recent alarms of the clusters that you can see.',

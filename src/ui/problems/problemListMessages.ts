@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Texts of the list of problems. */
 export const problemListMessages = defineMessages('problemList', {
-  title: 'Problems',
+  title: 'Alarms',
   advisories: 'Advisories',
   nothing: 'No problems were found.',
   notMonitored: 'Backups and storages are not monitored.',

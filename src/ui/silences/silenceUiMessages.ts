@@ -2,16 +2,15 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Texts of the commands that acknowledge or silence alarms, or mark a node or storage as intentionally off. */
 export const silenceUiMessages = defineMessages('silenceUi', {
-  selectAlarm: 'Select the alarm to acknowledge',
-  noAlarmToAcknowledge: 'There are no alarms to acknowledge.',
-  acknowledgeTitle: 'Acknowledge {alarm}',
+  selectAlarm: 'Select the alarm to silence',
+  noAlarmToAcknowledge: 'There are no alarms to silence.',
+  acknowledgeTitle: 'Silence {alarm}',
   untilAlarmEnds: 'Until the alarm clears or escalates',
-  alarmChanged:
-    'The alarm was not acknowledged because it has cleared or escalated. Review the current alarms.',
+  alarmChanged: 'The alarm was not silenced because it has cleared or escalated. Review the current alarms.',
   acknowledgedLocally:
-    "The aggregator cannot store the acknowledgment, so it applies only here and does not affect the aggregator's notification channels.",
-  acknowledgeFailed: 'The acknowledgment was not confirmed, so notifications may continue. {reason}',
-  acknowledgeLocally: 'Acknowledge Only Here',
+    "The aggregator cannot store the silence, so it applies only here and does not affect the aggregator's notification channels.",
+  acknowledgeFailed: 'The silence was not confirmed, so notifications may continue. {reason}',
+  acknowledgeLocally: 'Silence Only Here',
 
   selectDuration: 'Select a duration',
   untilRemoved: 'Until removed',
@@ -58,8 +57,8 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   backupServer: 'backup server {name}',
   allAlarms: 'all alarms',
   scope: '{cluster}: {criteria}',
-  acknowledgementType: 'Acknowledgment',
-  localAcknowledgementType: 'Local acknowledgment',
+  acknowledgementType: 'One alarm',
+  localAcknowledgementType: 'One alarm, only here',
   dismissalType: 'Silenced until it gets worse',
   silenceType: 'Silence',
   scheduledSilenceType: 'Silence starting {time}',
@@ -80,7 +79,7 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   notSupported:
     'The change was not saved because {connection} does not support this feature. Connect to an up-to-date aggregator with a store configured.',
   occurrenceScope: 'This Alarm',
-  occurrenceDetail: 'It notifies again if it gets worse. Other operators see that you have acknowledged it.',
+  occurrenceDetail: 'It notifies again if it gets worse. Other operators see that you have silenced it.',
   kindScope: 'This Alarm, Also If It Returns',
   kindDetail: 'It sends no notifications, even if it gets worse.',
   objectScope: 'All Alarms About {object}',

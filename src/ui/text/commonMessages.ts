@@ -11,7 +11,7 @@ export const commonMessages = defineMessages('common', {
   no: 'No',
   readOnly: 'Read-only',
   refresh: 'Refresh',
-  acknowledge: 'Acknowledge…',
+  acknowledge: 'Silence…',
   openLog: 'Open Log',
   allClusters: 'All clusters',
   andMore: 'and {count} more',

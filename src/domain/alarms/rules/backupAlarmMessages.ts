@@ -41,7 +41,7 @@ export const backupAlarmMessages = defineMessages('backupAlarm', {
   jobLostExplanation:
     'An enabled backup job included {count:this guest|these guests} before. A guest leaves a job when the job is edited, disabled or deleted, or when the guest moves to a pool or node that the job does not cover.',
   jobLostNextStep:
-    'Add {count:the guest|the guests} to a backup job. If this is intentional, acknowledge the alarm.',
+    'Add {count:the guest|the guests} to a backup job. If this is intentional, silence the alarm.',
   uncovered: '{count} {count:guest is|guests are} not in a backup job',
   uncoveredExplanation:
     'No enabled backup job includes {count:this guest|these guests}. This may be intentional.',

@@ -59,7 +59,7 @@ export const backupServerAlarmMessages = defineMessages('backupServerAlarm', {
   overdueExplanation: 'The run that was due at {time} has not started.',
   overdueNextStep: 'Run "systemctl status proxmox-backup-proxy" on the backup server, then run the job now.',
   hostNextStep:
-    'Check the backup timer on that host. If the host is retired, remove its group or acknowledge this alarm.',
+    'Check the backup timer on that host. If the host is retired, remove its group or silence this alarm.',
   hanging: '{job} is not finishing',
   hangingExplanation: 'It has been running since {time}, and no other run can start until it ends.',
   hangingNextStep:

@@ -77,7 +77,7 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
   notChecked: 'Not checked: {checks}',
   notCheckedEntry: '{check}: {reason}',
   notCheckedNextStep:
-    'These checks cannot detect new problems. Fix the cause, or acknowledge this notice if it is expected.',
+    'These checks cannot detect new problems. Fix the cause, or silence this notice if it is expected.',
   smartNextStep:
     "Virtual disks, and many behind USB or a RAID controller, report no SMART result. Use the controller's own tool for those.",
   onNodes: '{check} on {nodes}',

@@ -45,7 +45,7 @@ export const connectivityAlarmMessages = defineMessages('connectivityAlarm', {
     '{guests} {guests:guest|guests} and {storages} {storages:storage|storages} no longer visible',
   unlistedExplanation:
     'Proxmox no longer lists {names}, and has not confirmed a deletion. New problems there cannot be detected, and earlier alarms stay unresolved.',
-  unlistedNextStep: "Restore the token's privileges. If the change is intended, acknowledge this alarm.",
+  unlistedNextStep: "Restore the token's privileges. If the change is intended, silence this alarm.",
   tasksUnavailable: 'Tasks not checked',
   tasksUnavailableExplanation:
     'The task list cannot be read, so crashed guests and failed backups cannot be detected.',

@@ -13,7 +13,7 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   poolMissing: 'is missing',
   poolMissingExplanation: 'The pool had a problem, and the node no longer lists it.',
   poolMissingNextStep:
-    'Run "zpool import" on the node. If you removed the pool on purpose, remove its storages or acknowledge this alarm.',
+    'Run "zpool import" on the node. If you removed the pool on purpose, remove its storages or silence this alarm.',
   suspendedNextStep: 'Reconnect the disks, and run "zpool clear {pool}" on the node.',
   resilvering: 'is resilvering',
   recoveringExplanation: 'Its redundancy is reduced until the resilver ends.',
@@ -45,7 +45,7 @@ export const diskAlarmMessages = defineMessages('diskAlarm', {
   smartFailedExplanation: 'The disk reports "{result}" and is likely to fail soon.',
   smartFailedNextStep: 'Check that its data is redundant or backed up, and replace the disk.',
   diskMissingExplanation: 'The node no longer lists the disk, so it may have failed completely.',
-  diskMissingNextStep: 'Replace the disk. If you removed it on purpose, acknowledge this alarm.',
+  diskMissingNextStep: 'Replace the disk. If you removed it on purpose, silence this alarm.',
   wornOut: 'worn out ({percent} life left)',
   wornOutExplanation: 'The SSD is at or near its rated write endurance and may fail or become read-only.',
   ifBootDisk: 'If the node boots from it, the new disk also needs the boot partitions.',

@@ -15,7 +15,7 @@ export const snapshotMessages = defineMessages('snapshotForm', {
   disksOnly: 'Disks and configuration',
   withRam: 'Disks, configuration, and the RAM of running VMs',
   removalNote:
-    'The snapshot is not deleted automatically. After this date, the Overview lists it under "Problems".',
+    'The snapshot is not deleted automatically. After this date, the Overview lists it under "Alarms".',
   selectionLost: 'The selection is no longer available. Select the guests, and run Take Snapshot again.',
   guestsMissing: '{count} selected {count:guest is|guests are} not listed and will be skipped.',
 });

@@ -80,7 +80,7 @@ describe('the active alarms on the Alarms page', () => {
   it('keep their place and name the user when they are acknowledged', async () => {
     const view = openAlarms();
     view.model.alarms.acknowledgements.add(view.model.alarms.all().slice(0, 1), 'mira', builtAtMs);
-    assert.equal(view.column(messages.acknowledgment())[0], messages.acknowledgedBy({ user: 'mira' }));
+    assert.equal(view.column(messages.acknowledgment())[0], messages.silencedBy({ user: 'mira' }));
     await view.input('acknowledged', 'false');
     assert.deepEqual(view.column(commonMessages.cluster()), ['lab', 'lab']);
   });
