@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { storageUserMessages } from '../../src/aggregator/changes/checks/feasibility/storageUserMessages.ts';
@@ -30,9 +33,14 @@ const laterFolder = referenceData('findings/0.8.0/field/');
 describe('sites from public reports', () => {
   let site: ChildProcess | undefined;
   let opened: OpenedAggregator | undefined;
+  let storeFolder: string;
+  beforeEach(async () => {
+    storeFolder = await mkdtemp(join(tmpdir(), 'proxbox-field-'));
+  });
   afterEach(async () => {
     await opened?.dispose();
     site?.kill();
+    await rm(storeFolder, { recursive: true, force: true });
   });
 
   /** Serves a site, and returns the URL of an aggregator that monitors it. */
@@ -95,7 +103,8 @@ describe('sites from public reports', () => {
   /** Serves a site that may be changed, and returns a function that runs `proxbox` for it. */
   async function openWritable(name: string) {
     const apiKeys = [{ key: serviceKey, roles: ['operator' as const], permissions: ['admin' as const] }];
-    const url = await open(`${name}.json`, laterFolder, { apiKeys, store: { sqlite: ':memory:' } });
+    const store = { sqlite: join(storeFolder, 'store.db') };
+    const url = await open(`${name}.json`, laterFolder, { apiKeys, store });
     const reply = await opened?.app.inject({
       method: 'PATCH',
       url: '/intent/settings',
