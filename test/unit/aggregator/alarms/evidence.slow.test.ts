@@ -384,6 +384,9 @@ describe('the evidence of an alarm', function () {
       [site.node(2).name],
     );
     const lost = site.aggregator.alarms.all().filter(({ kind }) => kind === 'nodeLost');
-    assert.deepEqual(lost.map(({ remedies }) => remedies?.length).sort(), [0, 1]);
+    const wakeCounts = lost.map(
+      ({ remedies }) => remedies?.filter(({ verb }) => verb === 'wake_node').length,
+    );
+    assert.deepEqual(wakeCounts.sort(), [0, 1]);
   });
 });

@@ -233,13 +233,14 @@ describe('freeing space', () => {
     await assert.rejects(listReclaimable(site, storage, null), /node_required/);
   });
 
-  it('lists snapshots once they are old', async () => {
+  it('names a recent snapshot, and offers it once it is old', async () => {
     await open();
     await post('qemu/101/snapshot', { snapname: 'before' });
     const isListed = async () => (await list()).snapshots.some(({ name }) => name === 'before');
-    assert.equal(await isListed(), false);
+    const isNamed = async () => (await list()).notes.some((note) => note.includes('"before"'));
+    assert.deepEqual([await isListed(), await isNamed()], [false, true]);
     site.responseEdits.set('snapshots', (rows) => (rows as object[]).map((row) => ({ ...row, snaptime: 1 })));
-    assert.equal(await isListed(), true);
+    assert.deepEqual([await isListed(), await isNamed()], [true, false]);
   });
 
   it('deletes the backups of a deleted guest, except protected and foreign ones', async () => {

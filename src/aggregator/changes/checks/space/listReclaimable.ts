@@ -1,7 +1,10 @@
+import { formatNameList } from '../../../../base/format.ts';
 import { shellWord } from '../../../../base/shellLine.ts';
 import { storageOfVolume } from '../../../../base/volumeId.ts';
+import { guestTitle } from '../../../../contract/guestName.ts';
 import type { ReclaimableSpace } from '../../../../contract/intent/reclaimableSpace.ts';
 import { hasOldSnapshot } from '../../../../domain/queries/guestFacets.ts';
+import { oldSnapshotDays } from '../../../../domain/snapshots/removalDate.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { backupKindOf } from '../../../collect/backups/backupListing.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
@@ -88,17 +91,27 @@ async function addOldSnapshots(
     ({ guest, snapshot, role, volume }) =>
       snapshot !== null && role !== 'cdrom' && storageOfVolume(volume) === storage && isInReach(guest),
   );
-  for (const { node, kind, vmid } of new Set(references.map(({ guest }) => guest)))
-    for (const { name, snaptime } of (
-      await pveApi.snapshots.read(scan.probe.api, { node: node ?? '', kind, vmid })
-    ).rows)
-      if (
-        snaptime !== null &&
-        hasOldSnapshot({ oldestSnapshotMs: snaptime * 1000 }, scan.nowMs) &&
-        references.some(({ guest, snapshot }) => guest.vmid === vmid && snapshot === name)
-      )
+  const recent: string[] = [];
+  for (const guest of new Set(references.map(({ guest }) => guest))) {
+    const { node, kind, vmid } = guest;
+    const { rows } = await pveApi.snapshots.read(scan.probe.api, { node: node ?? '', kind, vmid });
+    for (const { name, snaptime } of rows) {
+      if (snaptime === null || !references.some((each) => each.guest.vmid === vmid && each.snapshot === name))
+        continue;
+      if (hasOldSnapshot({ oldestSnapshotMs: snaptime * 1000 }, scan.nowMs))
         snapshots.push({ vmid, name, created_at: snaptime });
+      else recent.push(messages.snapshotOfGuest({ name, guest: guestTitle(guest) }));
+    }
+  }
   snapshots.sort((a, b) => a.created_at - b.created_at);
+  if (recent.length > 0)
+    notes.push(
+      messages.recentSnapshots({
+        count: recent.length,
+        days: oldSnapshotDays,
+        snapshots: formatNameList(recent, 5),
+      }),
+    );
   const count = unreadable.filter(isInReach).length;
   if (count > 0) notes.push(messages.snapshotsUnread({ count }));
 }

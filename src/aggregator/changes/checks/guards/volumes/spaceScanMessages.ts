@@ -13,6 +13,9 @@ export const spaceScanMessages = defineMessages('spaceScan', {
   oldBackupsNeedPrivilege:
     'The token needs {privileges} to delete the backups of existing guests. "proxbox access" shows how to grant that.',
   backingUnchecked: 'A volume may be the backing file of a hidden disk. Grant VM.Config.Disk to check that.',
+  snapshotOfGuest: '"{name}" of {guest}',
+  recentSnapshots:
+    '{count} {count:snapshot is|snapshots are} newer than {days} days and not offered: {snapshots}. Use Delete Snapshot if {count:it is|they are} no longer needed.',
   snapshotsUnread: 'The snapshots of {count} {count:guest|guests} were not checked.',
   deduplicated:
     'The backup server frees only the data that no other backup shares, at a garbage collection at least a day later.',
