@@ -15,7 +15,7 @@ import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import type { Answer } from '../support/flows/scriptedHost.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { putDisk, putGuest } from '../support/putGuest.ts';
-import { runCommand } from '../support/runCommand.ts';
+import { inTerminal, runCommand } from '../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 const id = 'storage:main.lab/local-zfs@pve1';
@@ -164,9 +164,7 @@ describe('Free Space', () => {
       );
     const list = () => cli(people.mira, 'free-space nas --cluster lab');
     assert.equal((await list()).stdout.match(/vzdump-qemu-7950/g)?.length, 2);
-    const terminal = { isTTY: process.stdout.isTTY, columns: process.stdout.columns };
-    Object.assign(process.stdout, { isTTY: true, columns: 80 });
-    const { stdout, stderr } = await list().finally(() => Object.assign(process.stdout, terminal));
+    const { stdout, stderr } = await inTerminal(list);
     assert.match(stdout, /\(VM 7950\) +2 +2 GiB/);
     assert.deepEqual(
       `${stdout}${stderr}`.split('\n').filter(({ length }) => length > 80),

@@ -14,7 +14,7 @@ import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { obstacleMessages } from '../../src/ha/localResources/obstacleMessages.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import { messagePattern } from '../support/messagePattern.ts';
-import { runCommand } from '../support/runCommand.ts';
+import { inTerminal, runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
 import {
   enableWrites,
@@ -161,6 +161,9 @@ describe('proxbox', function () {
       await exits(blocked, line);
     await exits(ok, `acknowledge ${id} --comment known`);
     await eventually(find, ({ acknowledgement }) => acknowledgement?.comment === 'known');
+    const listed = messagePattern(operatorMessages.silencedAlarm);
+    assert.doesNotMatch((await cli('silences')).stderr, listed);
+    assert.match((await inTerminal(() => cli('silences'))).stderr, listed);
     const silence = await json('silence --node pve3 --for 2h');
     assert.equal((await json('silences')).silences[0].node, 'pve3');
     await exits(ok, `unsilence ${silence.id}`);
@@ -320,9 +323,7 @@ describe('proxbox', function () {
       () => cli('alarms'),
       ({ stdout }) => stdout.includes('nodeLost'),
     );
-    const terminal = { isTTY: process.stdout.isTTY, columns: process.stdout.columns };
-    Object.assign(process.stdout, { isTTY: true, columns: 80 });
-    try {
+    await inTerminal(async () => {
       for (const line of [
         'status',
         'alarms',
@@ -346,9 +347,7 @@ describe('proxbox', function () {
       await exits(ok, `acknowledge ${id}`);
       assert.match((await cli('alarms')).stdout, /^ +proxbox backup --cluster/m);
       assert.match((await cli('guests web-1 --cluster lab')).stdout, /\d+%.*iB/s);
-    } finally {
-      Object.assign(process.stdout, terminal);
-    }
+    });
   });
 
   it('uses a saved server, and sends its key nowhere else', async () => {

@@ -18,7 +18,7 @@ import { runPageAction } from '../../src/ui/flows/pageAction.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { putBackup } from '../support/putGuest.ts';
-import { runCommand } from '../support/runCommand.ts';
+import { inTerminal, runCommand } from '../support/runCommand.ts';
 import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
@@ -256,9 +256,7 @@ describe('the clients of a recovery', () => {
     const plan = async () => (await cli(0, 'recover 7950 --cluster lab --from-backups --dry-run')).stdout;
     const explanation = messagePattern(guestRecoveryMessages.backupsEnded);
     assert.match(await plan(), explanation);
-    const terminal = { isTTY: process.stdout.isTTY, columns: process.stdout.columns };
-    Object.assign(process.stdout, { isTTY: true, columns: 80 });
-    const shown = await plan().finally(() => Object.assign(process.stdout, terminal));
+    const shown = await inTerminal(plan);
     assert.ok(shown.includes(doubtLabels.backupsEnded()));
     assert.doesNotMatch(shown, explanation);
   });

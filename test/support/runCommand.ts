@@ -23,6 +23,17 @@ export async function captureOutput<T>(run: () => Promise<T>): Promise<Output & 
   }
 }
 
+/** Runs a function while standard output counts as a terminal with 80 columns. */
+export async function inTerminal<T>(run: () => Promise<T>): Promise<T> {
+  const { isTTY, columns } = process.stdout;
+  Object.assign(process.stdout, { isTTY: true, columns: 80 });
+  try {
+    return await run();
+  } finally {
+    Object.assign(process.stdout, { isTTY, columns });
+  }
+}
+
 /** Runs a command of a program in this process, with additional environment variables. */
 export async function runCommand(
   args: readonly string[],

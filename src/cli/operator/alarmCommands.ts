@@ -242,6 +242,13 @@ export const silencesCommand = defineCommand(withCluster, async (server, _args, 
       ]),
     ),
   );
+  // A single alarm is silenced by an acknowledgment or a dismissal, which the released list does not have.
+  if (printsForPerson(options))
+    printNotes(
+      ...(await readWithAdvisories(server, options.cluster))
+        .filter(({ acknowledgement }) => acknowledgement != null && acknowledgement.silenceId === undefined)
+        .map(({ id, summary }) => messages.silencedAlarm({ id: shortAlarmId(id), summary })),
+    );
   return exitCodes.ok;
 });
 
