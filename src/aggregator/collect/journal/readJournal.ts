@@ -10,7 +10,10 @@ import {
   rebootMarker,
 } from '../../../pve/journal.ts';
 
-/** Reads a node's journal backward from a time. That is the only request whose size Proxmox limits. */
+/**
+ * Reads a node's journal backward from a time. That is the only request whose size Proxmox limits. `since` is never
+ * sent: with `lastentries` it gives status 200 and an empty body, and after the last entry it gives incomplete JSON.
+ */
 
 export interface JournalRequest {
   readonly node: string;
