@@ -46,13 +46,13 @@ describe('the list of problems', () => {
       assert.equal(alarms.flatMap(({ alarm, effects }) => [alarm, ...effects]).length, 2);
     });
 
-  it('separates an acknowledged outage and a warning that started after the acknowledgment', () => {
+  it('keeps a warning that is not acknowledged out of the row of an acknowledged outage', () => {
     const { model, outage, warning } = open();
     const acknowledged = { by: 'mira', atMs: 60_000, comment: null, expiresAtMs: null };
     const rowCount = (fields: Partial<Alarm>) =>
       listProblems(model, [{ ...outage, acknowledged }, warning({ kind: 'storageUnavailable', ...fields })])
         .length;
-    assert.deepEqual([{}, { sinceMs: 120_000 }, { sinceMs: 120_000, acknowledged }].map(rowCount), [1, 2, 1]);
+    assert.deepEqual([{}, { sinceMs: 120_000 }, { sinceMs: 120_000, acknowledged }].map(rowCount), [2, 2, 1]);
   });
 
   it('files a failed backup under the alarm of its backup server', () => {
