@@ -14,6 +14,7 @@ import {
   powerOff,
   powerOn,
   reconnect,
+  setGuest,
   wait,
 } from '../support/alarmLifecycle/steps.ts';
 import { finishRecovery, planFor, startPlan, watchSite } from '../support/recovery/recover.ts';
@@ -134,6 +135,16 @@ describe('recovering guests with their shared disks', function () {
     assert.equal(started.root_step, undefined);
     assert.deepEqual([(await finishRecovery(site, started)).state, isRunning(105)], ['succeeded', true]);
     assertBack();
+  });
+
+  it('does not lead to the recovery again while its plan blocks every guest', async () => {
+    await open(freezeLastNode, [setGuest(102, { lock: 'backup' }), setGuest(105, { lock: 'backup' })]);
+    const isOffered = async () => JSON.stringify((await alarm()).remedies).includes('--use-shared-disks');
+    assert.equal(await isOffered(), true);
+    const plan = await planFor(site, moveGuests);
+    assert.deepEqual([...new Set(plan.guests.map(({ status }) => status))], ['blocked']);
+    await site.run(15_000);
+    assert.equal(await isOffered(), false);
   });
 
   it('leaves a guest to HA after a power loss', async () => {

@@ -31,6 +31,7 @@ export type FutileAttempt = { readonly reason: string } & (
       /** Whether the plan has a command that attaches a further storage. */
       readonly canAttach: boolean;
     }
+  | { readonly kind: 'recoverNode'; readonly node: string }
   | { readonly kind: 'recoverFromBackups' }
 );
 
@@ -140,6 +141,12 @@ function repeats(
     }
     case 'recoverFromBackups':
       return action.kind === attempt.kind;
+    case 'recoverNode':
+      return (
+        action.kind === 'recoverGuests' &&
+        action.usesSharedDisks === true &&
+        action.id.endsWith(`/${attempt.node}`)
+      );
     case 'recoverGuests':
       return (
         action.kind === 'recoverGuests' &&

@@ -47,8 +47,9 @@ export function describeRemedies(entry: ClusterEntry, buttons: readonly ActionBu
   const wouldFail = ({ action, isPremature = false }: ActionButton): number =>
     Number(
       isPremature ||
-        // Only the user knows whether a guest is the same, so a script must not try that first.
+        // Only the user knows whether a guest is the same or a node is off, so a script must not try these first.
         action.kind === 'confirmGuest' ||
+        (action.kind === 'recoverGuests' && action.usesSharedDisks === true) ||
         (action.kind === 'operate' && findMissingPrivileges(action.operation, record).length > 0),
     );
   // During an outage, the guests may still return, and the target of a recovery is the user's choice.

@@ -19,6 +19,8 @@ import type { FleetCollector } from '../../collect/collector.ts';
 const jobRefusals = ['shorter_retention', 'shared_retention', 'other_guest_backups'];
 const taskFailures = ['task_failed', 'proxmox_error'];
 const recoveryRefusals = [...jobRefusals, 'backup_not_found'];
+/** A grant or the next read can end these. */
+const passingBlockers = ['rights_missing', 'ha_unknown', 'copy_unknown'];
 const lastingReasons: Readonly<Record<string, readonly string[]>> = {
   add_to_backup_job: jobRefusals,
   backup: taskFailures,
@@ -149,7 +151,7 @@ export class RemedyAttempts {
   }
 
   recordPlan(
-    { source, target, only, from_backups: isFromBackups }: RecoveryChoices,
+    { source, target, only, source_node: node, from_backups: isFromBackups }: RecoveryChoices,
     { guests, attach }: RecoveryPlan,
   ): void {
     if (source !== target || only !== undefined) return;
@@ -163,6 +165,7 @@ export class RemedyAttempts {
       );
       return;
     }
+    if (node !== undefined) this.#set(source, `recovery ${node}`, toBlockedRecovery(node, open));
     const obstacles = open.flatMap(({ vmid, findings }) =>
       findings.flatMap(({ code, message }) =>
         recoveryRefusals.includes(code) ? { vmid, code, message } : [],
@@ -204,4 +207,16 @@ export class RemedyAttempts {
     this.#attempts.set(cluster, attempts);
     this.#changed(cluster);
   }
+}
+
+/** Returns the attempt to recover a node if all of its remaining guests are blocked for lasting reasons. */
+function toBlockedRecovery(node: string, guests: RecoveryPlan['guests']): FutileAttempt | null {
+  const blockers = guests.flatMap(({ findings }) => findings.filter(({ verdict }) => verdict === 'blocked'));
+  const [first] = blockers;
+  const mayProceed =
+    guests.some(({ status }) => status === 'ready' || status === 'standby') ||
+    blockers.some(({ code }) => passingBlockers.includes(code));
+  return first === undefined || mayProceed
+    ? null
+    : { kind: 'recoverNode', node, reason: plainText(first.message, 600) };
 }

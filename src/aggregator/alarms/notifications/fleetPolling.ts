@@ -61,10 +61,12 @@ export function createFleetPolling(
         ) === true,
     isOnlyIsolated({ kind, cluster, subject }) {
       if (kind !== 'nodeLost' && kind !== 'partitioned') return false;
-      const missing = (collector.records(cluster ?? '')?.nodes ?? []).filter(
-        ({ name, online }) => online === false && (kind === 'partitioned' || nameText(name) === subject),
+      const nodes = (collector.records(cluster ?? '')?.nodes ?? []).filter(({ name, online }) =>
+        kind === 'partitioned' ? online === false : nameText(name) === subject,
       );
-      return missing.every(isIsolated) && (missing.length > 0 || kind === 'partitioned');
+      // The records show a node's return before its alarm has ended.
+      const areResponding = nodes.every((node) => node.online === true || isIsolated(node));
+      return areResponding && (nodes.length > 0 || kind === 'partitioned');
     },
     isCutOff(key) {
       const code = collector.records(key)?.clusters[0]?.freshness.error?.code;

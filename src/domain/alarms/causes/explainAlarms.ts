@@ -105,7 +105,8 @@ function faultBehind({ source, faults }: Context, alarm: Alarm, guest: Guest): S
       return guest.status === 'io-error' ? faults.ofGuest(guest) : undefined;
     case 'guestStopped':
     case 'resourceError':
-      return faults.ofGuest(guest);
+      // A full storage pauses a VM, but does not stop it.
+      return guest.kind === 'qemu' ? ifUnreadable(faults.ofGuest(guest)) : faults.ofGuest(guest);
     case 'guestUnresponsive':
       return ifUnreadable(faults.ofGuest(guest));
     case 'backupFailed':

@@ -9,6 +9,9 @@ import {
 import type { AlarmKindDefinitions } from './kindDefinition.ts';
 import { remedy } from './kindDefinition.ts';
 
+/** Shows the service and its links. The second command fails while the service is stopped. */
+export const corosyncDiagnosis = 'systemctl --no-pager status corosync; corosync-cfgtool -s';
+
 /** The kinds of alarms about quorum and HA. */
 export const haKinds = {
   quorumLost: {
@@ -31,7 +34,7 @@ export const haKinds = {
     description:
       'Some nodes respond with quorum and others without. While all nodes respond, channels receive it after 20s.',
     severities: ['critical'],
-    remedy: remedy.command('Repair the network between the nodes.', 'corosync-cfgtool -s'),
+    remedy: remedy.command('Start Corosync, or repair the network between the nodes.', corosyncDiagnosis),
     area: 'ha',
     order: 20,
     outageRole: 'clusterOutage',

@@ -37,17 +37,22 @@ export function lostMountAlarms(input: AlarmContext): Alarm[] {
   });
 }
 
-/** Returns the button that mounts a storage's directory from `/etc/fstab`. Only a mount point gets `is_mountpoint`. */
+/**
+ * Returns the button that mounts a storage's directory from `/etc/fstab`. Only a mount point gets `is_mountpoint`. That
+ * option applies to all nodes, and would disable a local storage on those that mount nothing there.
+ */
 export function mountButtons(
   { source, entry }: AlarmContext,
   { storage, node, path }: LostMount,
 ): ActionButton[] {
   const nodeId = source.nodeId(entry.id, node);
-  return path === undefined
-    ? commandButtons(nodeId, shellLine`findmnt --fstab`)
-    : commandButtons(
-        nodeId,
-        shellLine`mount ${path} && pvesm set ${storage} --is_mountpoint yes`,
-        messages.mount(),
-      );
+  if (path === undefined) return commandButtons(nodeId, shellLine`findmnt --fstab`);
+  const isOnOtherNodes = [...source.index(entry.id).ids.storage].some((id) => {
+    const other = source.storage(id);
+    return other?.name === storage && other.node !== null && other.node !== node;
+  });
+  const command = isOnOtherNodes
+    ? shellLine`mount ${path}`
+    : shellLine`mount ${path} && pvesm set ${storage} --is_mountpoint yes`;
+  return commandButtons(nodeId, command, messages.mount());
 }

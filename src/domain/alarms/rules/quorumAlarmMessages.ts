@@ -23,7 +23,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
     'Check power and network connectivity on {nodes}. Do not force quorum or move guests unless {count:that node is|those nodes are} powered off.',
   nodesRespond: '{nodes} {count:is|are} running too, so the fault is in Corosync or its network.',
   checkCorosync:
-    'Check Corosync and its network on {nodes}. Do not force quorum or move guests, because a guest could then run on two nodes.',
+    'Check that Corosync is running on {nodes}, and check its network. Do not force quorum or move guests, because a guest could then run on two nodes.',
   checkPower: 'Also check power and network connectivity on {nodes}.',
   corosyncStopped: 'Corosync is not running on {node}.',
   startCorosync:
@@ -41,7 +41,7 @@ export const quorumAlarmMessages = defineMessages('quorumAlarm', {
   tokenRejectedNextStep:
     'Enter a valid token for {nodes} first. The rest of the cluster may still be running.',
 
-  partitioned: 'Network partitioned',
+  partitioned: 'Cluster partitioned',
   guestsIsolated: '{count} {count:guest|guests} isolated',
   nodesIsolated: '{nodes} isolated',
   partitionExplanation:

@@ -14,6 +14,8 @@ import { commandButtons, operationButton } from '../../text/operationButtons.ts'
 import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFromState } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
+import { shellNodeOf } from '../diagnosis.ts';
+import { corosyncDiagnosis } from '../kinds/haKinds.ts';
 import { byVmid, resourceNames, vmidOf } from '../guestNames.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { offlineNodeGuests } from './offlineNodeGuests.ts';
@@ -64,8 +66,10 @@ function partitionAlarm(input: AlarmContext): Alarm {
     ...(isJoining ? { delayMs: joinGraceMs } : {}),
   } as const;
   if (minority.length === 0 || majority.length === 0) return clusterAlarm(entry, common);
+  const nodeId = shellNodeOf(input, { kind: 'partitioned', recordId: entry.id, guests }, minority);
   return clusterAlarm(entry, {
     ...common,
+    ...(nodeId !== null && { actions: commandButtons(nodeId, corosyncDiagnosis) }),
     nextStep: messages.checkCorosync({ nodes: nodesText(minority) }),
     impact:
       isolated.length === 0

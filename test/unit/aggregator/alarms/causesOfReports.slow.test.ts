@@ -53,6 +53,11 @@ describe('the causes and the first fixes of publicly reported failures', functio
     assert.deepEqual(rows.guestStopped, { cause: undefined, remedies: ['start 101'] });
   });
 
+  it('does not blame a full pool for a VM that has stopped', async () => {
+    const { rows } = await play('pool-full', addStep({ guests: { 100: { status: 'stopped' } } }));
+    assert.deepEqual([rows.guestStopped?.cause, 'storageFull' in rows], [undefined, true]);
+  });
+
   it('keeps an alarm apart if one of its guests is on another storage, and starts only that guest', async () => {
     const { rows } = await play('pool-full', (description) => {
       description.storages.fast = { type: 'lvmthin', vgname: 'pve', thinpool: 'data' };

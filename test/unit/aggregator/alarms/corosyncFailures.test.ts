@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { corosyncDiagnosis } from '../../../../src/domain/alarms/kinds/haKinds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
@@ -26,6 +27,8 @@ describe('a failure of Corosync', () => {
       breakNode(cluster, 1, 'corosyncStopped');
       await cluster.run(30_000, () => assert.deepEqual(statesOf(cluster), ['running']));
       await cluster.expectAfter(6, `${kind} critical`);
+      for (const { remedies } of cluster.alarms('partitioned'))
+        assert.partialDeepStrictEqual(remedies, [{ command: corosyncDiagnosis, node: 'sim-n02' }]);
       assert.deepEqual(statesOf(cluster), ['running']);
       repairNode(cluster, 1);
       await cluster.expectAfter(1);

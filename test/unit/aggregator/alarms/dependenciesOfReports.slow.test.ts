@@ -87,6 +87,16 @@ describe('a directory storage on the system disk', function () {
     assert.ok(!alarms.some(offersBackup));
   });
 
+  it('does not get is_mountpoint if other nodes have their own directory', async () => {
+    const alarms = await alarmsOf('mount-lost-for-days', (description) =>
+      Object.assign(description, { nodes: { pve1: {}, pve2: {}, pve3: {} } }),
+    );
+    const commands = alarms.flatMap(({ kind, remedies = [] }) =>
+      kind === 'storageNotMounted' ? remedies.map(({ command }) => command) : [],
+    );
+    assert.deepEqual([...new Set(commands)], ['mount /mnt/vault']);
+  });
+
   it('is still reported after jobs have written to it', async () => {
     const alarms = await alarmsOf('mount-lost-for-days');
     assert.deepEqual(
