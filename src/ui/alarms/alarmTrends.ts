@@ -75,13 +75,16 @@ export class AlarmTrends {
     if (storage !== undefined)
       return {
         label: messages.spaceTrend({ storage: storageLabel(storage) }),
-        async read(timeframe) {
+        read: async (timeframe) => {
           const query = { timeframe, ...(storage.node !== null && { node: storage.node }) };
-          const { growth } = await connection.read(routes.storageDetail, {
+          const detail = await connection.read(routes.storageDetail, {
             params: { cluster, storage: storage.name },
             query,
           });
-          return growth.map(({ timeSeconds, usedBytes, totalBytes }) => ({
+          // The history lags by a minute or more, in which a storage can fill.
+          const nowMs = this.#services.clock.now() - model.clockOffsetMs(entry.connection.id);
+          const current = { ...detail, timeSeconds: Math.floor(nowMs / 1000) };
+          return [...detail.growth, current].map(({ timeSeconds, usedBytes, totalBytes }) => ({
             timeSeconds,
             used: usedBytes,
             total: totalBytes,

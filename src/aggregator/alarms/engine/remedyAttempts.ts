@@ -1,9 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { Emitter } from '../../../base/event.ts';
 import { plainText } from '../../../base/text.ts';
-import { hourMs } from '../../../base/units.ts';
+import { hourMs, minuteMs } from '../../../base/units.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import { approvalRequired } from '../../../contract/intent/replicaActions.ts';
+import { failedBackupsOf } from '../../../contract/model/storage/failedThaw.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { RecoveryChoices, RecoveryPlan } from '../../../contract/operate/recovery.ts';
@@ -31,11 +32,18 @@ const lastingReasons: Readonly<Record<string, readonly string[]>> = {
 /** The obstacle can be removed in Proxmox without a trace in the records. */
 const memoryMs = hourMs;
 const maxAttempts = 500;
+/** How long the task lists take to show a failed backup, with a margin for the clocks. */
+const listingMs = 2 * minuteMs;
 
 /** The size of a storage on ZFS varies with the use of its pool. */
 const enlargement = 1.05;
 
-type StoredAttempt = FutileAttempt & {
+type Attempt = FutileAttempt & {
+  /** When the task of a backup failed. */
+  readonly failedAtMs?: number;
+};
+
+type StoredAttempt = Attempt & {
   readonly untilMs: number;
   readonly storageSizes: ReadonlyMap<string, number>;
 };
@@ -59,7 +67,7 @@ export class RemedyAttempts {
   of(cluster: string): FutileAttempt[] {
     const nowMs = this.#clock.now();
     const recent = [...(this.#attempts.get(cluster)?.values() ?? [])].filter(
-      ({ untilMs }) => untilMs > nowMs,
+      (attempt) => attempt.untilMs > nowMs && !this.#isOutdated(cluster, attempt),
     );
     if (recent.length === 0) return recent;
     // A backup storage that was added, mounted or enlarged can remove an obstacle. One that is gone cannot.
@@ -90,6 +98,7 @@ export class RemedyAttempts {
         vmid,
         place,
         ...(retryOptions && { retryOptions }),
+        ...(operation === 'backup' && reason === 'task_failed' && { failedAtMs: this.#clock.now() }),
         reason: plainText(message ?? '', 600),
       });
     // Protecting the backups is what the refusal of a job advises.
@@ -186,6 +195,17 @@ export class RemedyAttempts {
     );
   }
 
+  /** Whether the guest of a failed backup has since been backed up, or has failed again, which may have another cause. */
+  #isOutdated(cluster: string, attempt: Attempt): boolean {
+    const { failedAtMs } = attempt;
+    if (failedAtMs === undefined || attempt.kind !== 'operate') return false;
+    const [record] = this.#collector.records(cluster)?.clusters ?? [];
+    if (record === undefined || this.#clock.now() < failedAtMs + listingMs) return false;
+    return !failedBackupsOf(record).some(
+      ({ vmid, endMs }) => vmid === attempt.vmid && endMs < failedAtMs + listingMs,
+    );
+  }
+
   #backupStorageSizes(cluster: string): Map<string, number> {
     return new Map(
       (this.#collector.records(cluster)?.storages ?? [])
@@ -194,7 +214,7 @@ export class RemedyAttempts {
     );
   }
 
-  #set(cluster: string, key: string, attempt: FutileAttempt | null): void {
+  #set(cluster: string, key: string, attempt: Attempt | null): void {
     const attempts = this.#attempts.get(cluster) ?? new Map();
     if (!attempts.delete(key) && attempt === null) return;
     if (attempt !== null)

@@ -1,15 +1,18 @@
+import { minuteMs } from '../../../base/units.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
 import { guestLabel, nameText } from '../../text/labels.ts';
 import { operationButton } from '../../text/operationButtons.ts';
 import type { Alarm } from '../alarm.ts';
-import { attributionWindowMs } from '../alarmCauses.ts';
 import { alarmKind } from '../alarmKinds.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 import { backupTargetOf } from '../rules/backupAndCertificateAlarms.ts';
 import { causeMessages as messages } from './causeMessages.ts';
 import { withCheckedRemedies } from './checkRemedies.ts';
 import { type StorageFault, StorageFaults } from './storageFaults.ts';
+
+/** A lost mount takes the longest to be noticed. A cause that is reported even later began after its supposed effect. */
+const detectionMs = 6 * minuteMs;
 
 interface Context {
   readonly source: AlarmSource;
@@ -34,7 +37,7 @@ export function explainAlarms(
   return alarms.map((alarm) => {
     const checked = withCheckedRemedies(source, entry, alarm, context.faults);
     const cause = findCause(context, alarm, alarms);
-    return cause === undefined || startOf(cause) > startOf(alarm) + attributionWindowMs
+    return cause === undefined || startOf(cause) > startOf(alarm) + detectionMs
       ? checked
       : { ...checked, explainedBy: cause.id };
   });
