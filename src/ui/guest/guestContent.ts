@@ -1,3 +1,4 @@
+import { joinSentences } from '../../base/text.ts';
 import type { ChoicesBlock, Span } from '../../contract/page.ts';
 import { tagsLink } from '../drafts/editActions.ts';
 import { taskListMessages } from '../history/taskListMessages.ts';
@@ -83,13 +84,15 @@ export function guestPageHeader(
 
 /** Returns the state, lock, address, backup and tags. The age of the data appears only if the data is not current. */
 function stateLine(
-  { id, guest, header, readOnly, isFound, address, backupHeadline }: GuestPageModel,
+  { id, guest, header, readOnly, isFound, address, backupHeadline, slowness }: GuestPageModel,
   isEditable: boolean,
 ): Span[] {
   const { state, uptime, lock, tags } = guest;
   const { freshness } = header;
+  const explanation =
+    slowness?.hint === undefined ? state.explanation : joinSentences(state.explanation, slowness.hint);
   const parts: readonly (readonly Span[])[] = [
-    [{ state }],
+    [{ state: { ...state, explanation } }],
     uptime === null ? [] : [{ muted: uptime }],
     lock === null ? [] : [{ state: lock }],
     address === null || !isFound ? [] : [{ muted: address }],

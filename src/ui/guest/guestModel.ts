@@ -63,8 +63,8 @@ export interface GuestPageModel {
     readonly facts: readonly Fact[];
     readonly netbox: readonly Fact[];
   };
-  /** The answer to "Why is it slow?". */
-  readonly slowness: Line | null;
+  /** The answer to "Why is it slow?". A bottleneck gets a line, and any other answer only a tooltip. */
+  readonly slowness: { readonly line?: Line; readonly hint?: string } | null;
   readonly load: {
     readonly timeframe: LoadTimeframe;
     readonly points: readonly LoadPoint[];

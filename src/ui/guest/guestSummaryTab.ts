@@ -25,7 +25,7 @@ export function summaryTab(page: GuestPageModel, actions: GuestActions | null): 
     ...riskBlocks([...haFacts, ...page.replication], guest.state.code),
     ...backupBlocks(page, actions),
     ...noticeBlocks('loadNotice', load.notice),
-    ...(page.slowness === null ? [] : [{ id: 'slowness', ...text(page.slowness) }]),
+    ...(page.slowness?.line === undefined ? [] : [{ id: 'slowness', ...text(page.slowness.line) }]),
     chartTiles(page),
     columns(
       'facts',

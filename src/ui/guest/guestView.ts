@@ -38,7 +38,7 @@ import { backupHeadline, mainAddress } from './guestHeaderFacts.ts';
 import type { GuestPageModel } from './guestModel.ts';
 import type { GuestDetailResult, GuestPageInput } from './guestPageInput.ts';
 import { guestPageMessages } from './guestPageMessages.ts';
-import { slownessLine } from './guestSlowness.ts';
+import { slownessAnswer } from './guestSlowness.ts';
 import { guestStatusPart } from './guestStatusPart.ts';
 
 /** Assembles the view model of the guest page. */
@@ -159,7 +159,7 @@ export class GuestView {
       backupAdvice: backupAdvice(input, extraFacts.backups.value),
       backups: backupsPart(extraFacts, clockOffsetMs),
       // A frozen guest is not slow.
-      slowness: isProblemTone(status.state.tone) ? null : slownessLine(input),
+      slowness: isProblemTone(status.state.tone) ? null : slownessAnswer(input),
       load: guestLoadPart(input, timeframe),
       snapshots: guestSnapshotsPart(input),
       tasks: guestTasksPart(input),

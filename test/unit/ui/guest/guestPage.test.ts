@@ -6,6 +6,7 @@ import type { GuestDetail } from '../../../../src/contract/model/guests/guestDet
 import { guestBackupsSchema } from '../../../../src/contract/model/guests/guestFacts.ts';
 import { noReplication } from '../../../../src/contract/model/replicationOf.ts';
 import { replicationJobSchema } from '../../../../src/contract/model/storage/replicationJob.ts';
+import type { Tone } from '../../../../src/contract/stateView.ts';
 import type { ModelChange } from '../../../../src/domain/fleet/fleetModel.ts';
 import { haResourceStateMessages } from '../../../../src/domain/states/haResourceStateMessages.ts';
 import { placementStateMessages } from '../../../../src/domain/states/placementStateMessages.ts';
@@ -18,6 +19,7 @@ import { changeTextMessages } from '../../../../src/ui/changes/changeTextMessage
 import { guestTaskMessages } from '../../../../src/ui/changes/guestTaskMessages.ts';
 import { taskState } from '../../../../src/ui/changes/guestTasks.ts';
 import { runStateMessages } from '../../../../src/ui/changes/runStateMessages.ts';
+import { guestPageHeader, tabBlocks } from '../../../../src/ui/guest/guestContent.ts';
 import type { GuestPageModel } from '../../../../src/ui/guest/guestModel.ts';
 import type { GuestDetailResult } from '../../../../src/ui/guest/guestPageInput.ts';
 import { guestPageMessages } from '../../../../src/ui/guest/guestPageMessages.ts';
@@ -68,6 +70,18 @@ const breadcrumb = [
 ];
 
 describe('guest page', () => {
+  it('has a line on performance only for a bottleneck, and any other answer in the tooltip of its state', () => {
+    const placesOf = (tone: Tone) => {
+      const performance = { code: 'any', summary: 'The answer.', tone, neighborVmid: null };
+      const guest = page(101, buildFleet(), read({ performance }));
+      return [tabBlocks('summary', guest, null), guestPageHeader(guest, 'summary', null).state].map((part) =>
+        JSON.stringify(part).includes(performance.summary),
+      );
+    };
+    for (const tone of ['warn', 'fail'] as const) assert.deepEqual(placesOf(tone), [true, false]);
+    for (const tone of ['neutral', 'unknown'] as const) assert.deepEqual(placesOf(tone), [false, true]);
+  });
+
   it('marks the metrics of a guest on an offline node as last known', () => {
     const lost = page(102, {
       ...buildFleet(),
