@@ -12,6 +12,7 @@ import { heading } from './heading.ts';
 import { sendAction } from './host.ts';
 import { LineChart, renderChart } from './lineChart.ts';
 import { renderList } from './listTable.ts';
+import { renderShares } from './miniCharts.ts';
 import { renderConfirmation, renderPreview } from './preview.ts';
 import { renderLine } from './richText.ts';
 import { rowContext } from './rowContext.ts';
@@ -70,6 +71,8 @@ export function renderBlock(block: Block | TableChange, level = 2): TemplateResu
       );
     case 'chart':
       return renderChart(block, true);
+    case 'shares':
+      return renderShares(block);
     case 'tiles':
       return renderTiles(block.tiles);
     case 'columns':

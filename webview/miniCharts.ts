@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-import type { StatusMarker } from '../src/contract/page.ts';
+import type { SharesBlock, StatusMarker } from '../src/contract/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
 
@@ -10,6 +10,14 @@ export function meter(ratio: number, tone: Tone = 'busy'): TemplateResult {
   const filled = `${Math.round(Math.min(1, Math.max(0, ratio)) * 100)}%`;
   // The content security policy forbids style attributes, but allows setting the property.
   return html`<span class="mini meter tone-${tone}" aria-hidden="true" .style=${`--filled:${filled}`}></span>`;
+}
+
+/** Renders a bar of shares. It is hidden from screen readers. */
+export function renderShares({ shares }: SharesBlock): TemplateResult {
+  return html`<div class="shares" aria-hidden="true">${shares.map(
+    ({ label, ratio, hint, fill }) =>
+      html`<div class="share-${fill}" title=${hint} .style=${`flex-grow:${ratio * 100}`}><span>${label}</span></div>`,
+  )}</div>`;
 }
 
 /**

@@ -356,6 +356,19 @@ export interface ChartBlock {
   }[];
 }
 
+/** One bar that divides a whole into parts. The page must also give the values as text, for screen readers. */
+export interface SharesBlock {
+  readonly kind: 'shares';
+  readonly shares: readonly {
+    readonly label: string;
+    /** From 0 to 1. Together, the shares fill the bar. */
+    readonly ratio: number;
+    /** The tooltip. */
+    readonly hint: string;
+    readonly fill: 'named' | 'other' | 'empty';
+  }[];
+}
+
 /** A strip of headline figures. */
 export interface TilesBlock {
   readonly kind: 'tiles';
@@ -418,6 +431,7 @@ export type Block =
   | GridBlock
   | ToolbarBlock
   | StripsBlock
+  | SharesBlock
   | TilesBlock
   | ColumnsBlock
   | FactsBlock

@@ -43,7 +43,6 @@ export const capacityMessages = defineMessages('capacity', {
   storageNotFound: 'This storage was not found in the cluster.',
   loadFailed: 'Could not load the data: {error}',
   used: 'Used',
-  usedAndFree: '{used} of {total} ({free} free)',
   sharedBy: 'Shared by {nodes}',
   guestsWithDisks: 'Guests with disks on this storage',
   guestsWithDisksCount: 'Guests with disks on this storage ({count})',

@@ -4,8 +4,7 @@ import { guestTitle } from '../../contract/guestName.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
 import type { Block, ListColumn } from '../../contract/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
-import { freeSpaceButton } from '../../domain/text/operationButtons.ts';
-import { buttons, section, text } from '../pages/blocks.ts';
+import { section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { volumeMessages as messages } from '../text/volumeMessages.ts';
 import {
@@ -20,6 +19,15 @@ import {
 } from '../text/volumeText.ts';
 
 const maxRows = 50;
+
+/** Whether Free Space has anything to offer. */
+export function hasReclaimableSpace(list: ReclaimableSpace): boolean {
+  return (
+    withoutGrouped(list, list.volumes).length + list.snapshots.length > 0 ||
+    list.has_guest_backups === true ||
+    (list.backup_groups ?? []).some(({ deletable }) => deletable.length > 0)
+  );
+}
 
 /** Shows what can be deleted from a storage, and why other volumes are not offered. */
 export function reclaimableBlocks(
@@ -64,7 +72,6 @@ export function reclaimableBlocks(
     ),
     ...groupNotes(groups).map((note) => text([{ muted: note }])),
     summary === '' ? null : text([{ muted: summary }]),
-    rows.length === 0 && !hasDeletableBackups && !canThin ? null : buttons(freeSpaceButton(storageId)),
     kept.length === 0
       ? null
       : {

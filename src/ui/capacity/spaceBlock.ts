@@ -1,5 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
-import { joinSentences } from '../../base/text.ts';
+import { joinSentences, plainText } from '../../base/text.ts';
+import { guestLabel, ownName } from '../../contract/guestName.ts';
 import type { StorageUsage } from '../../contract/model/storage/storageDetail.ts';
 import type { Line, PageBlock } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
@@ -38,10 +39,13 @@ export function spaceBlock(model: FleetModel, storageId: string, consumers: read
   const largestBytes = consumers[0]?.sizeBytes || 1;
   const others = consumers.slice(maxRows);
   const size = formatBytes(others.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
-  return section(
+  const note = joinSentences(
+    others.length === 0 ? null : messages.others({ count: others.length, size }),
+    consumers.some(({ role }) => role === 'leftover') ? messages.leftoverAdvice() : null,
+  );
+  const block = section(
     'space',
     messages.title(),
-    text(messages.advice()),
     {
       kind: 'list',
       caption: messages.title(),
@@ -56,16 +60,23 @@ export function spaceBlock(model: FleetModel, storageId: string, consumers: read
         .slice(0, maxRows)
         .map((consumer) => ({ cells: consumerCells(model, storageId, consumer, largestBytes) })),
     },
-    text([
-      {
-        muted: joinSentences(
-          others.length === 0 ? null : messages.others({ count: others.length, size }),
-          consumers.some(({ role }) => role === 'leftover') ? messages.leftoverAdvice() : null,
-          messages.limits(),
-        ),
-      },
-    ]),
+    note === '' ? null : text([{ muted: note }]),
   );
+  return {
+    ...block,
+    title: [messages.title(), ' ', { icon: 'info', tone: 'neutral', label: messages.limits() }],
+  };
+}
+
+/** Returns a short name for a consumer: its guest, or else its kind of files. */
+export function consumerLabel(
+  model: FleetModel,
+  storageId: string,
+  { content, vmid, count }: Consumer,
+): string {
+  if (vmid === null) return (contentTypes.get(content)?.describe ?? messages.files)({ count });
+  const guest = model.guest(model.guestId(model.clusterIdOf(storageId) ?? '', vmid)) ?? { vmid };
+  return plainText(ownName(guest) ?? guestLabel(guest), 60);
 }
 
 function consumerCells(

@@ -17,7 +17,14 @@ export const spaceMessages = defineMessages('space', {
   unlistedGuest: 'VMID {vmid} (not in the guest list)',
   others: '{count} smaller {count:entry uses|entries use} {size}.',
   openInProxmox: 'Open in Proxmox',
-  advice: 'To free more space, move a disk to another storage, or remove a backup or a file in Proxmox.',
+  free: 'Free',
+  usedOfTotal: '{used} of {total} used',
+  aboutDays: 'About {days} {days:day|days}',
+  withinDay: 'Less than a day',
+  noForecast: 'No forecast yet',
+  otherData: 'Other data',
+  share: '{label}: {size}',
+  details: 'Details',
   limits:
     'Thin disks and deduplicated backups can use less than their size. Snapshots and volumes that the token may not see are not listed.',
 });

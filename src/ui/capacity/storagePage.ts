@@ -12,10 +12,10 @@ import { routes } from '../../contract/routes.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
-import { notReportedState, stateView } from '../../domain/states/states.ts';
+import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';
-import { operationButton } from '../../domain/text/operationButtons.ts';
+import { freeSpaceButton, operationButton } from '../../domain/text/operationButtons.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
 import { cephStorageFacts } from '../haStatus/cephCard.ts';
@@ -29,9 +29,10 @@ import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
-import { forecastText } from './forecastText.ts';
-import { reclaimableBlocks } from './reclaimableBlocks.ts';
+import { hasReclaimableSpace, reclaimableBlocks } from './reclaimableBlocks.ts';
 import { spaceBlock } from './spaceBlock.ts';
+import { spaceMessages } from './spaceMessages.ts';
+import { storageSummary } from './storageSummary.ts';
 
 /** The page of one storage, with its usage, growth and guests. */
 
@@ -117,6 +118,12 @@ class StoragePage extends BasePage implements PageController {
     const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
     const { value: detail, error } = this.#poller;
     const { consumers = [], error: usageError = null } = this.#usage.value ?? {};
+    const isChecking = storage !== undefined && detail === null && error === null;
+    const missing = isChecking ? commonMessages.checking() : commonMessages.unknown();
+    const facts = this.#facts(detail);
+    const problems = facts.filter(({ state }) => state !== undefined && isProblemTone(state.tone));
+    const reclaimable =
+      this.#canFreeSpace && this.#reclaimable.error === null ? this.#reclaimable.value : null;
     return {
       tab: cluster === null ? label : capacityMessages.storageTab({ storage: label, cluster }),
       title: label,
@@ -127,6 +134,9 @@ class StoragePage extends BasePage implements PageController {
         },
       ],
       buttons: [
+        ...(reclaimable !== null && hasReclaimableSpace(reclaimable)
+          ? [{ ...freeSpaceButton(this.pageKey), isPrimary: true }]
+          : []),
         ...(storage?.content.some((type) => uploadedContent.includes(type)) === true
           ? [
               {
@@ -144,7 +154,8 @@ class StoragePage extends BasePage implements PageController {
       banners: entry === undefined ? [] : alarmBanners(model, [entry], this.pageKey),
       summary: '',
       blocks: [
-        { id: 'facts', kind: 'facts', facts: this.#facts(detail) },
+        ...storageSummary(model, this.pageKey, detail, consumers, missing),
+        ...(problems.length === 0 ? [] : [{ id: 'problems', kind: 'facts', facts: problems } as const]),
         // No request is sent for an unknown storage, and the page header already reports it as missing.
         ...(error === null || storage === undefined
           ? []
@@ -152,16 +163,18 @@ class StoragePage extends BasePage implements PageController {
         ...(usageError === null
           ? []
           : [{ id: 'usageError', ...text([{ muted: readErrorText(usageError) }]) }]),
+        ...(detail === null ? [] : [growthBlock(detail, this.#timeframe)]),
+        ...(consumers.length === 0 ? [] : [spaceBlock(model, this.pageKey, consumers)]),
         ...(this.#canFreeSpace
           ? [section('reclaimable', volumeMessages.title(), ...this.#reclaimableBlocks())]
           : []),
-        ...(consumers.length === 0 ? [] : [spaceBlock(model, this.pageKey, consumers)]),
+        section('facts', spaceMessages.details(), {
+          kind: 'facts',
+          facts: facts.filter((fact) => !problems.includes(fact)),
+        }),
         ...(detail === null
           ? []
-          : [
-              growthBlock(detail, this.#timeframe),
-              { ...this.#guestsBlock(detail), ...(consumers.length > 0 && { isCollapsed: true }) },
-            ]),
+          : [{ ...this.#guestsBlock(detail), ...(consumers.length > 0 && { isCollapsed: true }) }]),
       ],
     };
   }
@@ -243,32 +256,8 @@ class StoragePage extends BasePage implements PageController {
 
   #facts(detail: StorageDetail | null): Fact[] {
     const storage = this.#services.model.storage(this.pageKey) ?? detail?.storage ?? undefined;
-    const used = detail?.usedBytes ?? null;
-    const total = detail?.totalBytes ?? null;
-    const isChecking = storage !== undefined && detail === null && this.#poller.error === null;
-    const missing = isChecking ? commonMessages.checking() : commonMessages.unknown();
-    const reserved = storage?.reservedBytes ?? 0;
     const nodes = storage?.nodes.map(nameText).join(', ') ?? commonMessages.unknown();
     return [
-      {
-        label: capacityMessages.used(),
-        value:
-          used === null || total === null
-            ? missing
-            : capacityMessages.usedAndFree({
-                used: formatBytes(used),
-                total: formatBytes(total),
-                free: formatBytes(Math.max(0, total - used - reserved)),
-              }),
-      },
-      ...(detail === null
-        ? []
-        : [
-            {
-              label: capacityMessages.growth(),
-              value: forecastText(detail.forecast),
-            },
-          ]),
       { label: commonMessages.type(), value: nameText(storage?.type ?? commonMessages.unknown()) },
       {
         label: commonMessages.content(),

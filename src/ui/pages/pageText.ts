@@ -74,6 +74,7 @@ function blockLines(block: Block | ContentBlock): string[] {
     case 'buttons':
     case 'choices':
     case 'chart':
+    case 'shares':
     case 'map':
     case 'table':
     case 'grid':

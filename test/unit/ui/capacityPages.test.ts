@@ -273,8 +273,8 @@ describe('the storage page', () => {
     await settle();
     const text = pageText(page.build(builtAtMs));
     for (const part of [
-      `${capacityMessages.used()} ${capacityMessages.usedAndFree({ used: '600 GiB', total: '1000 GiB', free: '400 GiB' })}`,
-      `${capacityMessages.growth()} ${capacityMessages.fullInDays({ size: '20 GiB', days: 20 })}`,
+      `${spaceMessages.free()}: 400 GiB (${spaceMessages.usedOfTotal({ used: '600 GiB', total: '1000 GiB' })})`,
+      `${capacityMessages.fullIn()}: ${spaceMessages.aboutDays({ days: 20 })} (${capacityMessages.growing({ size: '20 GiB' })})`,
       `${capacityMessages.thinPool()} ${capacityMessages.thinPoolUsage({ pool: 'pve/data', percent: '60%' })}`,
       `${capacityMessages.metadata()} ${capacityMessages.metadataUsage({ percent: '85%' })}`,
       capacityMessages.guestsPending({ count: 2 }),
@@ -282,6 +282,10 @@ describe('the storage page', () => {
       'db 101 · 32 GiB · pve1',
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
+    assert.deepEqual(
+      page.build(builtAtMs).blocks.map(({ id }) => id),
+      ['free', 'shares', 'problems', 'growth', 'space', 'facts', 'guests'],
+    );
     await fixture.clock.advance(2_000);
     assert.deepEqual(requests[1], [
       '/fleet/clusters/prod/storages/local-lvm',
@@ -292,6 +296,28 @@ describe('the storage page', () => {
     assert.equal(requests.length, 2);
     page.dispose();
     assert.doesNotMatch(JSON.stringify(requests), /undefined/);
+  });
+
+  it('divides the used space among its guests only if their sizes fit into it', async () => {
+    const sharesFor = async (sizeBytes: number) => {
+      const storages = [buildStorage('local-lvm')];
+      const fixture = openModel({
+        demo: { ...buildFleet('prod'), storages, guests: [buildGuest(101, { name: 'db' })] },
+      });
+      onlyConnection(fixture).responder = (path) =>
+        path.endsWith('/usage')
+          ? { consumers: [{ content: 'images', vmid: 101, count: 1, sizeBytes }] }
+          : { serverTimeMs: builtAtMs, usedBytes: 600, totalBytes: 1000, growthTimeframe: 'week' };
+      const page = open('storage:demo.prod/local-lvm@pve1', fixture);
+      page.setVisible?.(true);
+      await settle();
+      const bar = page.build(builtAtMs).blocks.find((block) => block.kind === 'shares');
+      page.dispose();
+      return Object.fromEntries(bar?.shares.map(({ label, ratio }) => [label, ratio]) ?? []);
+    };
+    const free = { [spaceMessages.free()]: 0.4 };
+    assert.deepEqual(await sharesFor(500), { db: 0.5, [spaceMessages.otherData()]: 0.1, ...free });
+    assert.deepEqual(await sharesFor(700), { [capacityMessages.used()]: 0.6, ...free });
   });
 
   it('reports a load error and keeps the known facts', async () => {
