@@ -58,7 +58,7 @@ describe('what-if page in a browser', () => {
     assert.match(
       text,
       inOrder(
-        predictionPageMessages.guestsStayDown({ count: 2 }),
+        predictionPageMessages.namedGuestsStayDown({ guests: 'guest-104 (VM 104) and guest-200 (VM 200)' }),
         predictionPageMessages.quorumHoldsWithVotes({ votes: 2, needed: 2 }),
         predictionPageMessages.resourcesRecover({ count: 1 }),
         predictionPageMessages.resourcesStuck({ count: 1 }),

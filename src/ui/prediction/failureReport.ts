@@ -47,7 +47,7 @@ export function failureReport(
   const nodes = [...snapshot.nodes].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     subtitle: subtitleText(failedNodes, plainText(name, 60)),
-    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction, downVmids), cause),
+    ...failureVerdict(prediction, areGuestsKnown(snapshot, prediction, downVmids), cause, true),
     offlineNodes: prediction.alreadyOffline,
     reasons: [
       ...offlineNodeNotes(snapshot, failedNodes),

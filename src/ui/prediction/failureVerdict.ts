@@ -1,4 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
+import { guestTitle, sidLabel } from '../../contract/guestName.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
@@ -26,16 +27,22 @@ const failingFormats: Readonly<Record<FailingOutcome, OutcomeCount[1]>> = {
   waits: messages.resourcesWait,
 };
 
+/** A headline with more names would not fit on one line. */
+const maxNamedGuests = 3;
+const guestList = new Intl.ListFormat('en');
+
 /**
  * Summarizes a predicted node failure as its worst consequence and a row of tiles.
  *
  * @param areGuestsKnown false if guests are hidden or their HA status is unknown, so that more of them may stay down
  * @param cause the root cause, which is shown only if the verdict's tone is `fail`
+ * @param shouldNameGuests whether the headline names a few lost guests. Scripts read the count that the CLI prints.
  */
 export function failureVerdict(
   prediction: WhatIf,
   areGuestsKnown: boolean,
   cause: BlockedCause | null = null,
+  shouldNameGuests = false,
 ): Pick<PredictionReport, 'verdict' | 'tiles'> {
   const { quorum, resources, unmanaged, isExact } = prediction;
   const count = (outcome: Parameters<typeof countOutcomes>[1]): number => countOutcomes(resources, outcome);
@@ -61,8 +68,12 @@ export function failureVerdict(
         ),
       ],
     };
-  const [tone, headline] = worstConsequence(prediction, totalOf(downCounts), isComplete);
   const isQuorumLost = quorum.remainsQuorate === false;
+  const lost = lostGuests(prediction);
+  const isNamed = shouldNameGuests && !isQuorumLost && lost.length > 0 && lost.length <= maxNamedGuests;
+  const [tone, headline] = worstConsequence(prediction, lossSentences(lost, isNamed), isComplete);
+  const unmanagedFormat =
+    isNamed && lost.length === unmanaged.length ? messages.namedGuestsUnmanaged : messages.guestsUnmanaged;
   const details = outcomeSentences([
     [prediction.watchdogResets.length, messages.nodesSelfFence],
     [isQuorumLost ? totalOf(downCounts) : 0, messages.guestsWillBeDown],
@@ -96,7 +107,7 @@ export function failureVerdict(
       headline,
       details: [
         ...(shownCause === null
-          ? outcomeSentences([[unmanaged.length, messages.guestsUnmanaged]])
+          ? outcomeSentences([[unmanaged.length, unmanagedFormat]])
           : [shownCause.reason]),
         ...(isOnlyUnmanaged ? [messages.onlyUnmanagedDown()] : []),
         ...details,
@@ -123,14 +134,14 @@ export function isOnlyNode({ votesBefore, neededVotes, remainsQuorate }: WhatIf[
   return votesBefore === 1 && neededVotes === 1 && remainsQuorate === false;
 }
 
-function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boolean): [Tone, string] {
+function worstConsequence(
+  prediction: WhatIf,
+  lostText: readonly string[],
+  isComplete: boolean,
+): [Tone, string] {
   const { quorum, resources, frozen, ceph, targets, isExact } = prediction;
   if (quorum.remainsQuorate === false) return ['fail', messages.quorumLost()];
-  const losses = outcomeSentences([
-    [downCount, messages.guestsStayDown],
-    [countAlreadyDown(prediction), messages.includesAlreadyDown],
-    [frozen.length, messages.guestsWillFreeze],
-  ]);
+  const losses = [...lostText, ...outcomeSentences([[frozen.length, messages.guestsWillFreeze]])];
   if (ceph?.io === 'unsafe' && expectedBlockReasons(ceph).length > 0)
     losses.push(messages.cephProbablyBlocks());
   if (losses.length > 0) return ['fail', losses.join(' ')];
@@ -145,11 +156,36 @@ function worstConsequence(prediction: WhatIf, downCount: number, isComplete: boo
   return ['ok', count === 0 ? messages.noGuestsDown() : messages.allRestart({ count })];
 }
 
-/** Counts the guests that will stay down and whose node is already offline. */
-function countAlreadyDown({ unmanaged, resources, alreadyOffline }: WhatIf): number {
-  const failing = resources.filter(({ outcome }) => failingOutcomes.some((failure) => failure === outcome));
-  const nodes = [...unmanaged.map(({ node }) => node), ...failing.map(({ from }) => from)];
-  return nodes.filter((node) => node !== null && alreadyOffline.includes(node)).length;
+interface LostGuest {
+  readonly title: string;
+  readonly isAlreadyDown: boolean;
+}
+
+/** Lists the guests that will stay down, with or without HA. */
+function lostGuests({ unmanaged, resources, alreadyOffline }: WhatIf): LostGuest[] {
+  const isOffline = (node: string | null): boolean => node !== null && alreadyOffline.includes(node);
+  return [
+    ...resources
+      .filter(({ outcome }) => failingOutcomes.some((failure) => failure === outcome))
+      .map(({ sid, name, from }) => ({
+        title: sidLabel(sid, name, guestTitle),
+        isAlreadyDown: isOffline(from),
+      })),
+    ...unmanaged.map((guest) => ({ title: guestTitle(guest), isAlreadyDown: isOffline(guest.node) })),
+  ];
+}
+
+function lossSentences(lost: readonly LostGuest[], isNamed: boolean): string[] {
+  const alreadyDown = lost.filter(({ isAlreadyDown }) => isAlreadyDown).length;
+  const named = () =>
+    messages.namedGuestsStayDown({ guests: guestList.format(lost.map(({ title }) => title)) });
+  return outcomeSentences([
+    [lost.length, isNamed ? named : messages.guestsStayDown],
+    [
+      alreadyDown,
+      isNamed && alreadyDown === lost.length ? messages.namedGuestsAlreadyDown : messages.includesAlreadyDown,
+    ],
+  ]);
 }
 
 function quorumText({ remainsQuorate, votesAfter, neededVotes }: WhatIf['quorum']): string {

@@ -126,9 +126,6 @@ function maintenanceVerdict(
         [isBlocked ? 0 : countRestarts(prediction, steps), predictionPageMessages.containersRestart],
       ]),
       ...(verdict === 'unknown' || isExact ? [] : [predictionPageMessages.targetsApproximate()]),
-      ...(drain.state === 'inUse' && (verdict === 'ready' || verdict === 'attention')
-        ? [predictionPageMessages.drainInstructions()]
-        : []),
     ],
   };
 }

@@ -1,6 +1,7 @@
 import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { clusterMap, whatIfLabel } from '../map/clusterMap.ts';
 import type { NodeChange } from '../map/mapChanges.ts';
 import { predictionPageMessages as messages } from './predictionPageMessages.ts';
@@ -28,7 +29,7 @@ export function predictionMap(
     if (offlineNodes.includes(node)) return null;
     return selected.includes(node) ? messages.undo() : whatIfLabel(model, entry.id);
   };
-  return clusterMap(model, entry, {
+  const map = clusterMap(model, entry, {
     isPrediction: true,
     guests: new Map(outcomes.map((outcome) => [Number(outcome.id.split(':')[1]), outcome])),
     nodes: new Map(columns.map((column) => [column.node, toChange(column)])),
@@ -37,4 +38,8 @@ export function predictionMap(
       return label === null ? null : { label, action: { kind: 'input', name: 'node', value: node } };
     },
   });
+  // A drain may be running, also from another window, so this page cannot say that nothing has been changed.
+  return mode === 'maintenance'
+    ? { ...map, predictionLabel: messages.drainPrediction({ node: nameText(selected[0] ?? '') }) }
+    : map;
 }

@@ -46,6 +46,9 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   needsDrainingTile: 'Needs draining',
   atLeast: 'At least {count}',
   guestsStayDown: '{count} {count:guest|guests} will stay down.',
+  namedGuestsStayDown: '{guests} will stay down.',
+  namedGuestsAlreadyDown: '{count:It is|They are} already down.',
+  namedGuestsUnmanaged: '{count:It is|They are} not managed by HA.',
   guestsWillBeDown: '{count} {count:guest|guests} will be down.',
   includesAlreadyDown: 'This includes {count} that {count:is|are} already down.',
   guestsWillFreeze: '{count} {count:guest|guests} will freeze.',
@@ -111,7 +114,7 @@ export const predictionPageMessages = defineMessages('predictionPage', {
   noVotesToSpare: 'The cluster will not be able to tolerate another failure.',
   votesToSpare: 'The cluster will be able to tolerate {count} more {count:failure|failures}.',
   targetsApproximate: 'The actual target nodes may differ.',
-  drainInstructions: 'To start, select Drain Node. You can review the plan before anything is changed.',
+  drainPrediction: 'Prediction for the guests that are on {node} now.',
 
   nodeFailed: 'Assumed failed',
   nodeFailedExplanation: 'This prediction assumes that the node fails.',

@@ -10,7 +10,10 @@ import { liveMap } from '../../../src/ui/map/liveMap.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
 import { failureReport } from '../../../src/ui/prediction/failureReport.ts';
 import { maintenanceReport } from '../../../src/ui/prediction/maintenanceReport.ts';
-import { addedGuestsMessages } from '../../../src/ui/prediction/predictionPageMessages.ts';
+import {
+  addedGuestsMessages,
+  predictionPageMessages,
+} from '../../../src/ui/prediction/predictionPageMessages.ts';
 import { buildCluster, buildNode, buildOfflineNode, builtAtMs } from '../../support/fleetBuilders.ts';
 import { clusterId, mapOf, openPredictions } from '../../support/predictionFixture.ts';
 import { guest, rule, service, snapshotWith } from '../ha/snapshotBuilders.ts';
@@ -59,6 +62,13 @@ describe('the cluster map', () => {
         { isPredicted: false, added: 0.25 },
         { isPredicted: true, added: undefined },
       ],
+    );
+  });
+
+  it('does not claim that nothing has been changed on the page that follows a drain', () => {
+    assert.equal(
+      mapOf(load(mixed).open(['pve3'], 'maintenance').build(0)).predictionLabel,
+      predictionPageMessages.drainPrediction({ node: 'pve3' }),
     );
   });
 

@@ -18,12 +18,12 @@ const page = (fields: Partial<ClusterSnapshot> = {}, node = 'pve3') =>
 const gib = 1024 ** 3;
 
 describe('the maintenance report', () => {
-  it('summarizes readiness, the next step and the concerns', () => {
+  it('summarizes readiness and the concerns', () => {
     const shown = page();
     assert.deepEqual(shown.verdict, {
       tone: 'warn',
       headline: predictionPageMessages.readyWithConcerns({ node: 'pve3' }),
-      details: [predictionPageMessages.drainInstructions()],
+      details: [],
     });
     assert.deepEqual(
       shown.tiles.map(({ value, detail }) => detail ?? value),

@@ -50,6 +50,34 @@ describe('the verdict on a node failure', () => {
     ]);
   });
 
+  it('names up to three lost guests on a page, and counts more', () => {
+    const verdictOf = (fields: object) =>
+      failureVerdict(
+        whatIfSchema.parse({ cluster: 'prod', quorum: { remainsQuorate: true }, ...fields }),
+        true,
+        null,
+        true,
+      ).verdict;
+    const unmanaged = [{ vmid: 200, kind: 'lxc', name: 'dns', node: 'pve4' }];
+    const one = verdictOf({ unmanaged, resources: resources('recovers') });
+    assert.equal(one.headline, messages.namedGuestsStayDown({ guests: 'dns (CT 200)' }));
+    assert.equal(one.details[0], messages.namedGuestsUnmanaged({ count: 1 }));
+    assert.equal(
+      verdictOf({ unmanaged, alreadyOffline: ['pve4'] }).headline,
+      `${one.headline} ${messages.namedGuestsAlreadyDown({ count: 1 })}`,
+    );
+    const three = verdictOf({ unmanaged, resources: resources('stuck', 'fails') });
+    assert.equal(
+      three.headline,
+      messages.namedGuestsStayDown({ guests: 'VM 100, VM 101, and dns (CT 200)' }),
+    );
+    assert.equal(three.details[0], messages.guestsUnmanaged({ count: 1 }));
+    assert.equal(
+      verdictOf({ unmanaged, resources: resources('stuck', 'fails', 'down') }).headline,
+      messages.guestsStayDown({ count: 4 }),
+    );
+  });
+
   it('leads with the loss of quorum', () => {
     assert.deepEqual(
       summarize({ quorum: { remainsQuorate: false }, resources: resources('waits') }).slice(0, 3),
