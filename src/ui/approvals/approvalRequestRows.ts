@@ -23,6 +23,11 @@ import { approvalViewMessages } from './approvalViewMessages.ts';
 /** How long closed requests stay in the view. */
 const closedRetentionMs = 30 * 24 * 3600_000;
 
+const nothingWaitingRow: ListRow = {
+  ...messageRow('deletions/none', approvalViewMessages.empty()),
+  state: stateView(approvalViewMessages.empty, 'neutral', 'inbox', ''),
+};
+
 /** Identifies a request in command arguments. */
 export interface RequestReference {
   readonly connectionId: string;
@@ -31,7 +36,7 @@ export interface RequestReference {
 
 /**
  * Returns the rows of the Approvals view: the user's identity on each server, the requests grouped by state, and
- * finally the servers that do not support approvals.
+ * finally the servers that do not support approvals. If no server has an open request, the first row says so.
  *
  * @param serverNowMs returns the current time on a server's clock, which its requests' timestamps use
  */
@@ -48,7 +53,12 @@ export function approvalRequestRows(
       group !== 'closed' ||
       serverNowMs(snapshot.connectionId) - (request.updated_at ?? 0) * 1000 < closedRetentionMs,
   );
+  const isNothingWaiting =
+    supported.length > 0 &&
+    supported.every(({ readAtMs, failure }) => readAtMs !== null && failure === null) &&
+    shown.every(({ group }) => group === 'closed');
   return [
+    ...(isNothingWaiting ? [nothingWaitingRow] : []),
     ...supported.flatMap(identityRows),
     ...groups.flatMap((heading) => {
       const rows = shown
@@ -56,9 +66,6 @@ export function approvalRequestRows(
         .map((entry) => requestRow(entry, serverNowMs(entry.snapshot.connectionId)));
       return rows.length === 0 ? [] : [groupRow(heading, rows)];
     }),
-    ...(shown.length === 0 && supported.some(({ readAtMs }) => readAtMs !== null)
-      ? [messageRow('deletions/none', approvalViewMessages.empty())]
-      : []),
     ...snapshots.filter(({ supportsChanges }) => supportsChanges === false).map(unsupportedServerRow),
   ];
 }

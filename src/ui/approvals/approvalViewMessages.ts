@@ -2,7 +2,7 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Texts of the Approvals view, its prompts and its notifications. */
 export const approvalViewMessages = defineMessages('approvalView', {
-  empty: 'No pending approvals',
+  empty: 'Nothing is waiting',
   badge: '{count} {count:request is|requests are} waiting for your approval or for execution',
   serverUnavailable: '{connection} is unavailable',
   refreshView: 'Refresh the view.',

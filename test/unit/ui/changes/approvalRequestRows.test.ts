@@ -73,7 +73,8 @@ describe('the rows of the Approvals view', () => {
 
   it('offer only the allowed actions in the context menu', () => {
     const contextOf = (request: ReturnType<typeof requestWith>): string | undefined =>
-      approvalRequestRows([snapshotWith({ requests: [request] })], () => nowMs)[1]?.children[0]?.contextValue;
+      approvalRequestRows([snapshotWith({ requests: [request] })], () => nowMs).at(-1)?.children[0]
+        ?.contextValue;
     assert.equal(contextOf(requestWith()), 'deletion+pending+approve+reject');
     assert.equal(contextOf(ownRequest()), 'deletion+pending+reject');
     assert.equal(contextOf(requestWith({ allowedActions: null })), 'deletion+pending');
@@ -95,7 +96,10 @@ describe('the rows of the Approvals view', () => {
   });
 
   it('warn if the server does not enforce two-person approval', () => {
-    const [row] = approvalRequestRows([snapshotWith({ me: meWith({ four_eyes: undefined }) })], () => nowMs);
+    const [, row] = approvalRequestRows(
+      [snapshotWith({ me: meWith({ four_eyes: undefined }) })],
+      () => nowMs,
+    );
     assert.match(row?.accessibleLabel ?? '', messagePattern(approvalViewMessages.fourEyesNotEnforced));
     assert.equal(row?.state?.tone, 'warn');
   });
@@ -119,11 +123,26 @@ describe('the rows of the Approvals view', () => {
     );
   });
 
+  it('start with "Nothing is waiting" only if every server has reported no open request', () => {
+    const closed = snapshotWith({
+      requests: [requestWith({ state: 'succeeded', updated_at: nowMs / 1000 })],
+    });
+    const others = [{}, { requests: [requestWith()] }, { failure: 'no answer' }, { readAtMs: null }];
+    assert.deepEqual(
+      others.map(
+        (other) =>
+          approvalRequestRows([closed, snapshotWith({ connectionId: 'lab', ...other })], () => nowMs)[0]
+            ?.label,
+      ),
+      [approvalViewMessages.empty(), identity, identity, identity],
+    );
+  });
+
   it('hide closed requests after 30 days', () => {
     const old = requestWith({ state: 'succeeded', updated_at: nowMs / 1000 - 31 * 86_400 });
     assert.deepEqual(
       approvalRequestRows([snapshotWith({ requests: [old] })], () => nowMs).map(({ label }) => label),
-      [identity, approvalViewMessages.empty()],
+      [approvalViewMessages.empty(), identity],
     );
   });
 
