@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Emitter } from '../../src/base/event.ts';
-import { capacityMessages } from '../../src/ui/capacity/capacityMessages.ts';
 import { openCapacityPage } from '../../src/ui/capacity/capacityPage.ts';
+import { spaceMessages } from '../../src/ui/capacity/spaceMessages.ts';
 import { openGuestPage } from '../../src/ui/guest/guestPage.ts';
 import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import type { OpenPage, PageController } from '../../src/ui/pages/pageController.ts';
@@ -85,7 +85,7 @@ const pages: Readonly<Record<string, readonly [OpenPage, about: string, expected
   storage: [
     openCapacityPage,
     'storage:demo.prod/local-lvm@pve1',
-    messagePattern(capacityMessages.fullInDays, { days: /\d+/ }),
+    messagePattern(spaceMessages.aboutDays, { days: /\d+/ }),
   ],
   guestFacts: [
     openGuest,
