@@ -7,7 +7,14 @@ import type { ClusterSpec } from '../../src/simulator/world/clusterSpec.ts';
 import { withoutFaults } from '../../src/simulator/world/defaultWorld/withoutFaults.ts';
 import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
-import { type IntentService, people, startIntentService } from '../service/intentHarness.ts';
+import { rightsMessages } from '../../src/ui/access/rightsMessages.ts';
+import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import {
+  type IntentService,
+  type IntentServiceOptions,
+  people,
+  startIntentService,
+} from '../service/intentHarness.ts';
 import { homeNodeSpec } from '../support/homeNode.ts';
 import { devices, screenFaults } from './consoleHarness.ts';
 
@@ -22,8 +29,8 @@ describe('the first screen', () => {
     await service.stop();
   });
 
-  async function open(specs: readonly ClusterSpec[]): Promise<Page> {
-    service = await startIntentService({ specs: specs.map(withoutFaults) });
+  async function open(specs: readonly ClusterSpec[], options: IntentServiceOptions = {}): Promise<Page> {
+    service = await startIntentService({ specs: specs.map(withoutFaults), ...options });
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     page.setDefaultTimeout(90_000);
     await page.goto(`${service.urls[0]}/ui/`);
@@ -51,6 +58,18 @@ describe('the first screen', () => {
     assert.ok(box !== null && box.y + box.height <= 900, `The 18th guest is at ${box?.y} px.`);
     assert.match(text, /local-zfs/);
     assert.doesNotMatch(text, /cluster|quorum|vote|ceph|\bHA\b/i);
+  });
+
+  it('with a token for watching says once that backups are not checked, and offers access', async () => {
+    const page = await open([homeNodeSpec()], { access: 'watch' });
+    const offer = page.locator('#totals a', { hasText: rightsMessages.getAccess() });
+    await offer.waitFor();
+    await page.locator('tr[data-id$="/200"]').waitFor();
+    assert.equal(await page.locator('[data-column=backup]').count(), 0);
+    assert.ok((await page.locator('#totals').innerText()).includes(commonMessages.unknown()));
+    await assertUsable(page, 'watch-only');
+    await offer.click();
+    await page.getByRole('dialog').getByText('VM.Backup').first().waitFor();
   });
 
   it('of thirty clusters starts with the one in trouble, also in the sidebar', async () => {

@@ -38,3 +38,12 @@ export function formatBackedUpCount(counts: Pick<BackupCounts, 'ok' | 'unknown' 
 export function isEveryBackupUnchecked({ unknown, total }: Pick<BackupCounts, 'unknown' | 'total'>): boolean {
   return total > 0 && unknown === total;
 }
+
+/** Whether no guest of a cluster has a backup result, and the token's privileges are a cause. */
+export function areBackupsHidden(model: FleetModel, entry: ClusterEntry): boolean {
+  if (model.staleReason(entry.id) !== null || !isEveryBackupUnchecked(countBackups(model, entry)))
+    return false;
+  for (const id of model.index(entry.id).ids.guest)
+    if (model.guest(id)?.backup?.state === 'notVisible') return true;
+  return false;
+}

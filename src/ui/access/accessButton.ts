@@ -1,12 +1,19 @@
 import type { AccessNeed } from '../../contract/access/clusterAccess.ts';
 import { type AccessLevel, broadPrivileges } from '../../contract/config/accessLevels.ts';
 import type { PlanFinding } from '../../contract/intent/plan.ts';
+import type { Span } from '../../contract/page.ts';
 import type { ActionButton } from '../../contract/pageElements.ts';
 import { rightsMessages } from './rightsMessages.ts';
 
 /** Returns the button that offers the rights for a need in a record's cluster. */
 export function accessButton(id: string, need: AccessNeed): ActionButton {
   return { label: rightsMessages.getAccess(), action: { kind: 'getAccess', id, need } };
+}
+
+/** Returns the link that offers the privileges to list a cluster's backups. */
+export function backupAccessLink(clusterId: string): Span {
+  const { label, action } = accessButton(clusterId, 'backups');
+  return { link: label, accessibleLabel: rightsMessages.listingBackups(), action };
 }
 
 /** Returns the lowest level that has the rights that these findings lack, or `null` if they lack none. */

@@ -47,6 +47,7 @@ export const rightsMessages = defineMessages('rights', {
   grantOrRoot: 'You can grant it and continue here, or delete the volumes in a root shell.',
   showRootCommand: 'Show Command for root',
   getAccess: 'Get Access…',
+  listingBackups: 'listing backups',
 
   runAsRoot: 'To grant the privileges, run these commands as root on any node:',
   runForNewToken:

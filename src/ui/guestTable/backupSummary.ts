@@ -65,6 +65,11 @@ export function toBackupSummaries(
   );
 }
 
+/** Whether a guest's backup job has failed or is overdue. Its tasks show that even if its backups cannot be listed. */
+export function hasJobProblem({ jobState, warning }: BackupSummary): boolean {
+  return warning !== null && jobState !== 'noJob';
+}
+
 interface BackupSources {
   readonly guest: Guest;
   readonly backupSummary: BackupSummary | undefined;

@@ -140,7 +140,11 @@ const widthsWithBarEm: Readonly<Record<string, number>> = { cpu: 7.3, memory: 9.
 export function columnsFor(
   model: FleetModel,
   clusters: readonly ClusterEntry[],
-  { isOneNode, hasSnapshots }: { readonly isOneNode: boolean; readonly hasSnapshots: boolean },
+  {
+    isOneNode,
+    hasSnapshots,
+    hasBackups,
+  }: Readonly<Record<'isOneNode' | 'hasSnapshots' | 'hasBackups', boolean>>,
 ): GuestColumn[] {
   const cluster = clusters.length > 1;
   const node = !isOneNode && clusters.some(isClustered);
@@ -152,7 +156,7 @@ export function columnsFor(
     ha,
     disk,
     uptime: disk && !(node && ha),
-    backup: !showsOnlyGuests(clusters),
+    backup: hasBackups && !showsOnlyGuests(clusters),
     address: !hasSnapshots,
     snapshot: hasSnapshots,
   };

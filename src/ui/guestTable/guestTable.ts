@@ -7,12 +7,15 @@ import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '
 import type { PageAction } from '../../contract/pageElements.ts';
 import { explainUnknownFilter } from '../../domain/queries/filters.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
+import { areBackupsHidden } from '../../domain/summary/countBackups.ts';
 import { showsOnlyGuests, singleNodeOf } from '../../domain/summary/fleetShape.ts';
+import { backupAccessLink } from '../access/accessButton.ts';
 import { emptyConnectionBanners } from '../banners/pageBanners.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { stateWithAlarm } from '../tree/alarmIcons.ts';
+import { hasJobProblem } from './backupSummary.ts';
 import { columnsFor, priorityOf } from './guestColumns.ts';
 import { GuestExport } from './guestExport.ts';
 import type { GuestScope } from './guestIndex.ts';
@@ -89,7 +92,10 @@ export class GuestTable implements Disposable {
     this.#list.details.refresh();
   }
 
-  /** @param options.isCompact keeps the toolbar on one line, which has the presets or the actions on the selection. */
+  /**
+   * @param options.isCompact for the Overview. Keeps the toolbar on one line, which has the presets or the actions on
+   * the selection, and leaves the offer of access to the Overview's tile.
+   */
   blocks(nowMs: number, { isCompact = false } = {}): PageBlock[] {
     this.#list.prepare();
     return [
@@ -98,7 +104,7 @@ export class GuestTable implements Disposable {
         ...this.#toolbar(),
         ...(isCompact && { only: this.#list.rows.selected.size > 0 ? 'actions' : 'presets' }),
       },
-      { id: 'guestGrid', ...this.#grid(nowMs) },
+      { id: 'guestGrid', ...this.#grid(nowMs, isCompact) },
     ];
   }
 
@@ -207,7 +213,7 @@ export class GuestTable implements Disposable {
       : messages.withSelection({ guests, count: formatCount(rows.selected.size) });
   }
 
-  #grid(nowMs: number): GridBlock {
+  #grid(nowMs: number, isCompact: boolean): GridBlock {
     const { model } = this.#services;
     const { rows, view, index, details, unknownDataNotices } = this.#list;
 
@@ -215,12 +221,23 @@ export class GuestTable implements Disposable {
     // Few guests have snapshots, so that column takes the place of the addresses only on request.
     const hasSnapshots =
       view.preset === 'oldSnapshots' || sort?.column === 'snapshot' || /snapshot/i.test(view.query);
+    const [hidden] = index.clusters.every((entry) => areBackupsHidden(model, entry)) ? index.clusters : [];
+    const hasBackups =
+      hidden === undefined ||
+      sort?.column === 'backup' ||
+      filtersByBackupSummary(view) ||
+      index.clusters.some(({ id }) =>
+        [...(details.backupSummaries.get(id)?.value?.values() ?? [])].some(hasJobProblem),
+      );
+    const offers: Line[] =
+      hidden === undefined || isCompact ? [] : [[messages.backupsHidden(), ' ', backupAccessLink(hidden.id)]];
     const columns = columnsFor(model, index.clusters, {
       isOneNode: this.#scope.node !== undefined,
       hasSnapshots,
+      hasBackups,
     });
     const missingDataNotices = [...unknownDataNotices, ...clusterNotices(model, index.clusters, nowMs)];
-    const notices = [...missingDataNotices, ...detailNotices(details, index.clusters)];
+    const notices = [...missingDataNotices, ...detailNotices(details, index.clusters), ...offers];
     const { first, rows: visibleRows } = rows.window;
     return {
       kind: 'grid',

@@ -42,6 +42,7 @@ export const guestTableMessages = defineMessages('guestTable', {
   tooManySelected: 'Select at most {max} guests.',
 
   loading: 'Checking guests…',
+  backupsHidden: 'Backups are not checked, because the token may not list them.',
   noGuests: 'No guests.',
   noClusters: 'No clusters have been loaded.',
   noMatches: 'No guests match the filter.',

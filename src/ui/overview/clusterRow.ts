@@ -14,6 +14,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { healthTone } from '../../domain/summary/clusterState.ts';
 import type { ClusterStats } from '../../domain/summary/clusterStats.ts';
 import { lastKnownStats } from '../../domain/summary/clusterStats.ts';
+import { areBackupsHidden } from '../../domain/summary/countBackups.ts';
 import { isClustered } from '../../domain/summary/fleetShape.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
@@ -44,6 +45,8 @@ export interface ClusterRow extends ClusterStats, ClusterTableRow {
   readonly backupTone: Tone;
   /** Whether its failure tolerance, Ceph health and backups are all known. */
   readonly isFullyChecked: boolean;
+  /** Whether the token may not list its backups. */
+  readonly hasHiddenBackups: boolean;
 }
 
 const dataAge = timedText((age) => messages.dataAge({ age }));
@@ -57,6 +60,7 @@ export function clusterRow(model: FleetModel, stats: ClusterStats): ClusterRow {
     ceph: cephVerdict(model, stats),
   };
   const tones = Object.values(verdicts).map(({ tone }) => tone);
+  const hasHiddenBackups = areBackupsHidden(model, stats.entry);
 
   let cells: ClusterRow['cells'] | undefined;
   let tags: string | undefined;
@@ -66,7 +70,9 @@ export function clusterRow(model: FleetModel, stats: ClusterStats): ClusterRow {
     tone: healthTone(stats),
     backupTone: verdicts.backups.query === undefined ? verdicts.backups.tone : 'notice',
     isFullyChecked: !tones.includes('unknown') && stats.backups.unknown === 0,
+    hasHiddenBackups,
     unusedColumns: [
+      ...(hasHiddenBackups && verdicts.backups.label === null ? (['backups'] as const) : []),
       ...(isClustered(stats.entry) ? [] : (['tolerance'] as const)),
       ...(stats.entry.record.ceph === null && !hasCephStorage(model, id) ? (['ceph'] as const) : []),
     ],

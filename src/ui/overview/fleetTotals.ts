@@ -12,6 +12,7 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isPartlyChecked } from '../../domain/summary/clusterHealth.ts';
 import { isEveryBackupUnchecked } from '../../domain/summary/countBackups.ts';
 import { summaryMessages } from '../../domain/summary/summaryMessages.ts';
+import { backupAccessLink } from '../access/accessButton.ts';
 import { joinWithCommas } from '../pages/joinWithCommas.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
@@ -237,6 +238,7 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
     ({ backups, health }) => backups.unknown === 0 || health.health === 'loading',
   );
   const missing = isChecking ? commonMessages.checking() : commonMessages.unknown();
+  const hidden = rows.filter(({ hasHiddenBackups }) => hasHiddenBackups);
   const failingCount = rows.filter(({ backupTone }) => backupTone === 'warn').length;
   return totalTile(backupHealthMessages.ok(), coverage, (sum) => [
     [
@@ -251,28 +253,32 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
         },
       ),
     ],
-    counts(
-      [
-        sum('missing'),
-        messages.withoutBackupCount,
-        guests(missingBackupQuery(sum('awaitingFirst') > 0)),
-        'warn',
-      ],
-      [sum('atRisk'), backupHealthMessages.atRiskCount, guests('is:backup-at-risk'), 'warn'],
-      [
-        failingCount,
-        rows.length > 1 ? messages.backupProblems : () => messages.jobProblems(),
-        rows.length > 1 ? clusters('backups:failing') : null,
-        'warn',
-      ],
-      [
-        sum('unknown'),
-        isChecking ? messages.loadingCount : messages.unknownCount,
-        guests('is:backup-unknown'),
-        'unknown',
-      ],
-      [sum('awaitingFirst'), messages.awaitingBackup, guests('is:awaiting-backup')],
-      [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
-    ),
+    [
+      ...counts(
+        [
+          sum('missing'),
+          messages.withoutBackupCount,
+          guests(missingBackupQuery(sum('awaitingFirst') > 0)),
+          'warn',
+        ],
+        [sum('atRisk'), backupHealthMessages.atRiskCount, guests('is:backup-at-risk'), 'warn'],
+        [
+          failingCount,
+          rows.length > 1 ? messages.backupProblems : () => messages.jobProblems(),
+          rows.length > 1 ? clusters('backups:failing') : null,
+          'warn',
+        ],
+        [
+          // The tile's value already says so.
+          hidden.length === rows.length ? 0 : sum('unknown'),
+          isChecking ? messages.loadingCount : messages.unknownCount,
+          guests('is:backup-unknown'),
+          'unknown',
+        ],
+        [sum('awaitingFirst'), messages.awaitingBackup, guests('is:awaiting-backup')],
+        [sum('uncovered'), messages.withoutJob, guests('is:no-backup-job')],
+      ),
+      ...hidden.slice(0, 1).map(({ entry }) => backupAccessLink(entry.id)),
+    ],
   ]);
 }

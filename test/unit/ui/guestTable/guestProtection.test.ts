@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { ClientError } from '../../../../src/client/clientError.ts';
 import type { GuestCoverage } from '../../../../src/contract/model/storage/backupCoverage.ts';
+import { backupAccessLink } from '../../../../src/ui/access/accessButton.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';
 import { commonMessages } from '../../../../src/ui/text/commonMessages.ts';
 import {
@@ -18,6 +19,7 @@ import {
   serveGuestDetails,
 } from '../../../support/guestFleet.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
+import { buildBackups } from '../../../support/overviewFleet.ts';
 import { onlyConnection, openModel } from '../support.ts';
 import { TableFixture } from './support.ts';
 
@@ -87,6 +89,30 @@ describe('backups and snapshots in the guest table', () => {
     await shown.send('preset', 'noBackupJob');
     assert.deepEqual((await shown.settle()).vmids, [101, 102]);
   });
+
+  for (const [title, job, hasColumn] of [
+    ['are one offer instead of a column if the token may not list any', 'ok', false],
+    ['keep their column for a failed job, which needs no privilege to see', 'failed', true],
+  ] as const)
+    it(title, async () => {
+      const fleet = buildGuestFleet('prod', 6);
+      const fixture = openModel({
+        c: {
+          ...fleet,
+          clusters: [buildCluster('prod', { backups: buildBackups({ uncheckedCount: 6 }) })],
+          guests: fleet.guests.map((guest) => ({ ...guest, backup: { state: 'notVisible', reason: null } })),
+        },
+      });
+      serveGuestDetails(onlyConnection(fixture), (vmid) => (vmid === 101 ? { state: job } : undefined));
+      const shown = await new TableFixture(fixture).settle();
+      const showsBackups = () => shown.grid.columns.some(({ id }) => id === 'backup');
+      assert.equal(showsBackups(), hasColumn);
+      assert.deepEqual(shown.grid.notices, [
+        [messages.backupsHidden(), ' ', backupAccessLink('cluster:c.prod')],
+      ]);
+      await shown.send('preset', 'noBackup');
+      assert.ok(showsBackups());
+    });
 
   it('sort guests without a backup first and unknown ones last', async () => {
     const { shown } = open();
