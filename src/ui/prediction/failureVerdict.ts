@@ -177,15 +177,14 @@ function lostGuests({ unmanaged, resources, alreadyOffline }: WhatIf): LostGuest
 
 function lossSentences(lost: readonly LostGuest[], isNamed: boolean): string[] {
   const alreadyDown = lost.filter(({ isAlreadyDown }) => isAlreadyDown).length;
-  const named = () =>
-    messages.namedGuestsStayDown({ guests: guestList.format(lost.map(({ title }) => title)) });
-  return outcomeSentences([
-    [lost.length, isNamed ? named : messages.guestsStayDown],
-    [
-      alreadyDown,
-      isNamed && alreadyDown === lost.length ? messages.namedGuestsAlreadyDown : messages.includesAlreadyDown,
-    ],
-  ]);
+  const alreadyDownFormat =
+    isNamed && alreadyDown === lost.length ? messages.namedGuestsAlreadyDown : messages.includesAlreadyDown;
+  return [
+    ...(isNamed
+      ? [messages.namedGuestsStayDown({ guests: guestList.format(lost.map(({ title }) => title)) })]
+      : outcomeSentences([[lost.length, messages.guestsStayDown]])),
+    ...outcomeSentences([[alreadyDown, alreadyDownFormat]]),
+  ];
 }
 
 function quorumText({ remainsQuorate, votesAfter, neededVotes }: WhatIf['quorum']): string {
