@@ -32,11 +32,11 @@ export const haTableMessages = defineMessages('haTable', {
   notLoaded: 'No data has been loaded from {cluster} yet.',
   sectionFailed: '{cluster}: {error} The last known state is shown.',
 
-  findings: 'Findings',
-  finding: 'Problem',
+  findings: 'Configuration checks',
+  finding: 'Result',
   severity: 'Severity',
   explanation: 'Explanation',
   affects: 'Affects',
-  noFindings: 'The HA configuration has no findings.',
+  noFindings: 'The HA configuration has passed all checks.',
   notChecked: 'Not checked yet.',
 });

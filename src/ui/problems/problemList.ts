@@ -84,7 +84,7 @@ export class ProblemList implements Disposable {
       .filter(({ kind }) => kind !== 'noBackup' && kind !== 'backupsAtRisk')
       .flatMap((alarm) => narrowAdvisory(model, alarm, id) ?? [])
       .map((alarm) => this.#alarms.row({ alarm, effects: [] }));
-    return rows.length === 0 ? [] : [section('attention', messages.advisories(), table(rows, false))];
+    return rows.length === 0 ? [] : [section('attention', messages.title(), table(rows, false))];
   }
 
   hasItems(entry: ClusterEntry): boolean {
@@ -134,7 +134,6 @@ export class ProblemList implements Disposable {
       isLoading && !(isBrief && limit > 0) ? [{ muted: commonMessages.checking() }] : null;
     const status =
       caveat ?? progress ?? (activeCount > 0 ? null : emptyLine(entries, gapCount > 0, silencedCount > 0));
-    const title = notices === undefined ? messages.advisories() : messages.title();
     return {
       ...section(
         'attention',
@@ -143,7 +142,7 @@ export class ProblemList implements Disposable {
         status === null ? null : text(status),
         gapCount === 0 || (isBrief && !this.#isExpanded) ? null : notCheckedSection(notChecked, !isBrief),
       ),
-      title: [title, ' ', { aside: counts }, ...(moreLabel === '' ? [] : [' ', toggle])],
+      title: [messages.title(), ' ', { aside: counts }, ...(moreLabel === '' ? [] : [' ', toggle])],
     };
   }
 
@@ -162,9 +161,11 @@ function table(rows: readonly ProblemRow[], showsCluster: boolean): Block {
 function alarmSummary(model: FleetModel): { readonly counts?: string; readonly caveat?: Line } {
   const alarms = model.alarms.all();
   if (alarms.some(needsAttention)) return { counts: severityCountsText(alarms) };
-  return isFullyLoaded(model, allClusters) && allClearState(model, allClusters, []).tone === 'ok'
-    ? { counts: alarmViewMessages.allClear() }
-    : { caveat: noAlarmsLine(model, allClusters, []) };
+  const listed = listProblems(model, alarms).map(({ alarm }) => alarm);
+  const allClear = allClearState(model, allClusters, listed);
+  return isFullyLoaded(model, allClusters) && allClear.tone === 'ok'
+    ? { counts: allClear.label }
+    : { caveat: noAlarmsLine(model, allClusters, listed) };
 }
 
 function showMoreLabel(hiddenCount: number, dismissedCount: number, gapCount: number): string {

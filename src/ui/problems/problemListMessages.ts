@@ -1,13 +1,12 @@
 import { defineMessages } from '../../base/messageCatalog.ts';
 
-/** Texts of the list of problems. */
+/** Texts of the alarms that another page lists. */
 export const problemListMessages = defineMessages('problemList', {
   title: 'Alarms',
-  advisories: 'Advisories',
-  nothing: 'No problems were found.',
+  nothing: 'Nothing was found.',
   notMonitored: 'Backups and storages are not monitored.',
-  nothingElse: 'No other problems were found.',
-  nothingFound: 'No problems were found, but not everything was checked.',
+  nothingElse: 'Nothing else was found.',
+  nothingFound: 'Nothing was found, but not everything was checked.',
   showAll: 'Show {count} More',
   showDismissed: 'Show Silenced ({count})',
   showFewer: 'Show Fewer',
