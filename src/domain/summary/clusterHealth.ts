@@ -21,7 +21,7 @@ const icons: Readonly<Record<ClusterHealth, string>> = {
   unknown: 'question',
   loading: 'sync',
   planned: 'debug-pause',
-  needsAttention: 'shield',
+  needsAttention: 'warning',
   ok: 'pass',
 };
 

@@ -13,7 +13,7 @@ export const summaryMessages = defineMessages('summary', {
   planned: 'Planned outage',
   ok: 'No alarms',
   incompleteDataNextStep: 'Refresh, or open the cluster page for details.',
-  needsAttention: 'Needs attention',
+  needsAttention: 'Warning',
   moreAdvisories: 'There {count:is|are} {count} more {count:warning|warnings}.',
   onlyGuestsMonitored:
     'Proxbox shows only your guests in {cluster}. It does not monitor the nodes, storages or backups there.',

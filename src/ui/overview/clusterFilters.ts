@@ -7,7 +7,7 @@ const hasTone = (tone: Tone) => (row: ClusterRow) => healthTone(row) === tone;
 
 const filters = {
   'is:critical': hasTone('fail'),
-  'is:warning': hasTone('warn'),
+  'is:warning': ({ health }) => health.tone === 'warn',
   'is:unknown': (row) => row.health.health === 'unknown' && !isPartlyChecked(row.health),
   'is:planned': hasTone('notice'),
   'is:loading': ({ health }) => health.health === 'loading',

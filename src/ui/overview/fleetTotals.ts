@@ -154,7 +154,6 @@ function clustersTile(model: FleetModel, rows: readonly ClusterRow[]): Tile {
   const details = [
     ...problems,
     ...counts(
-      detail('is:attention', messages.attentionCount, 'warn'),
       ...(problems.length > 0 && !rows.some(({ health }) => isPartlyChecked(health))
         ? []
         : [detail('is:unchecked', messages.uncheckedCount)]),

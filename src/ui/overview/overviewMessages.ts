@@ -84,7 +84,6 @@ export const overviewMessages = defineMessages('overview', {
   cephExternal: 'External',
   noGuests: 'This cluster has no guests.',
   withoutBackupCount: '{count} without a backup',
-  attentionCount: '{count} {count:needs|need} attention',
   awaitingBackup: '{count} awaiting a first backup',
   backupsUnknown: 'The backups have not been read.',
   jobProblems: 'job problems',

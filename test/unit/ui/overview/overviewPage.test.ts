@@ -129,6 +129,13 @@ describe('the Overview', () => {
     assert.ok(!view.text().includes(alarmViewMessages.allClear()));
   });
 
+  it('does not say that there are no alarms above an info alarm', () => {
+    const backups = buildBackups({ uncoveredCount: 1, uncoveredVmids: [100] });
+    const view = openOverview(buildSite('a', { cluster: { backups } }));
+    assert.equal(view.lists()[0]?.caption, problemListMessages.title());
+    assert.ok(view.text().includes(alarmViewMessages.onlyInfoAlarms()), view.text());
+  });
+
   it('sorts by a column with unknown values last, and restores that order', async () => {
     const view = openOverview(
       buildSite('a', { cluster: stale }),
@@ -431,7 +438,7 @@ describe('the Overview', () => {
   });
 
   for (const [field, expected] of [
-    ['withoutBackupCount', messages.attentionCount],
+    ['withoutBackupCount', messages.warningCount],
     ['uncheckedCount', messages.uncheckedCount],
   ] as const)
     it(`is not healthy if the backup jobs succeeded but ${field} is not zero`, async () => {
