@@ -174,7 +174,7 @@ describe('GET /fleet/history', () => {
       },
       runOperatorCommandLine,
     );
-    assert.match(stdout, /mira.*7100.*Create/);
+    assert.match(stdout, /mira.*7100 \(copy\).*Create +Succeeded/);
     assert.match(stdout, /mira.*7100.*Add to HA: state set to started/);
     assert.ok(stdout.includes(`${writeSettingMessages.clusterWriteAccess({ cluster: 'lab' })} off → on`));
     assert.doesNotMatch(stdout, /allow_writes|netbox_to_proxmox/);

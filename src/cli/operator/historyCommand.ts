@@ -1,7 +1,7 @@
 import { systemClock } from '../../base/clock.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
-import { guestLabel } from '../../contract/guestName.ts';
+import { guestLabel, guestTitle } from '../../contract/guestName.ts';
 import {
   backupJobPrefix,
   replicationPrefix,
@@ -18,7 +18,8 @@ import { printNotes, UsageError } from '../commandLine.ts';
 import { defineCommand, parseId, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps } from './output.ts';
-import { tableLines } from './table.ts';
+import { releasedAction, releasedResult } from './releasedWords.ts';
+import { tableLines, terminalWidth } from './table.ts';
 import { resolveGuest } from './targets.ts';
 
 interface Options {
@@ -122,13 +123,19 @@ export const historyCommand = defineCommand<Options>(
 
 function toCells(event: HistoryEntry, names: ReadonlyMap<string, string>): string[] {
   const { atMs, cluster } = event;
+  const isPiped = terminalWidth() === null;
+  const result = isChange(event) ? changeResult(event) : null;
   return [
     formatDayAndTime(atMs),
     cluster,
     whoText(event),
-    subjectText(event, (vmid) => ({ vmid, name: names.get(`${cluster}/${vmid}`) ?? null }), guestLabel),
-    changeText(event),
-    isChange(event) ? changeResult(event).label : '',
+    subjectText(
+      event,
+      (vmid) => ({ vmid, name: names.get(`${cluster}/${vmid}`) ?? null }),
+      isPiped ? guestLabel : guestTitle,
+    ),
+    isPiped ? releasedAction(changeText(event)) : changeText(event),
+    result === null ? '' : isPiped ? releasedResult(result) : result.label,
   ];
 }
 

@@ -17,6 +17,7 @@ import { runLines } from './executeRun.ts';
 import { defineCommand, withCluster } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult, reportGaps, reportUnmonitored } from './output.ts';
+import { releasedResult } from './releasedWords.ts';
 import { tableLines, terminalWidth } from './table.ts';
 import { resolveGuest } from './targets.ts';
 
@@ -141,7 +142,7 @@ export const runsCommand = defineCommand(
               time: known(run.created_at, (seconds) => formatDayAndTime(seconds * 1000)) ?? '?',
             }),
           ].join(' '),
-          runState(run).label,
+          terminalWidth() === null ? releasedResult(runState(run)) : runState(run).label,
         ]),
       ),
     );

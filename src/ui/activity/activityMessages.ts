@@ -15,7 +15,7 @@ export const activityMessages = defineMessages('activity', {
   unknownAction: 'Unknown action',
   actionWithSnapshot: '{action} to {snapshot}',
 
-  succeeded: 'Succeeded',
+  succeeded: 'Completed',
   succeededExplanation: 'The action succeeded.',
   failed: 'Failed',
   failedExplanation: 'The action was attempted and failed.',

@@ -111,7 +111,7 @@ export const historyPageMessages = defineMessages('historyPage', {
     'No line of the cluster log explains this change. A task may have made it, the file may have been edited, or the token may lack Sys.Syslog on /.',
   settingSet: '{key} set to {value}',
   oldValueUnknown: 'The old value is unknown, because the change was made before the guest was first read.',
-  applied: 'Applied',
+  applied: 'Completed',
   appliedExplanation: 'The configuration has the new value.',
   pending: 'Saved as pending',
   pendingExplanation:
