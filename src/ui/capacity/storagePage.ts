@@ -14,7 +14,7 @@ import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { explainFleetError, proxmoxErrorContext } from '../../domain/text/errorText.ts';
-import { nameText, storageLabel } from '../../domain/text/labels.ts';
+import { nameText } from '../../domain/text/labels.ts';
 import { freeSpaceButton, operationButton } from '../../domain/text/operationButtons.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { alarmBanners } from '../banners/alarmBanners.ts';
@@ -27,6 +27,7 @@ import { PagePoller } from '../pages/pagePoller.ts';
 import { guestNameLine } from '../table/guestNameCells.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { storageTitle } from '../text/storageTitle.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { capacityMessages } from './capacityMessages.ts';
 import { hasReclaimableSpace, reclaimableBlocks } from './reclaimableBlocks.ts';
@@ -113,7 +114,9 @@ class StoragePage extends BasePage implements PageController {
     const { model } = this.#services;
     const storage = model.storage(this.pageKey);
     const label =
-      storage === undefined ? this.pageKey.slice(this.pageKey.lastIndexOf('/') + 1) : storageLabel(storage);
+      storage === undefined
+        ? this.pageKey.slice(this.pageKey.lastIndexOf('/') + 1)
+        : storageTitle(model, this.pageKey, storage);
     const entry = this.#entry;
     const cluster = entry === undefined ? null : clusterDisplayName(model, entry);
     const { value: detail, error } = this.#poller;

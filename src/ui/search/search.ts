@@ -12,11 +12,12 @@ import { queryMessages } from '../../domain/queries/queryMessages.ts';
 import { matchesTerms, parseQuery, type SearchableRecord } from '../../domain/queries/searchTerms.ts';
 import { clusterHealth } from '../../domain/summary/clusterHealth.ts';
 import { clusterState } from '../../domain/summary/clusterState.ts';
-import { nameText, resourceTitle, storageLabel } from '../../domain/text/labels.ts';
+import { nameText, resourceTitle } from '../../domain/text/labels.ts';
 import { sidOf } from '../../ha/prediction/guestIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { escapeIcons } from '../text/markdown.ts';
+import { storageTitle } from '../text/storageTitle.ts';
 import { searchTextOf } from '../tree/treeFilter.ts';
 import { treeMessages } from '../tree/treeMessages.ts';
 import type { RowTarget } from '../tree/treeRow.ts';
@@ -393,11 +394,17 @@ function toHit(
     });
   const storage = model.storage(id);
   if (storage !== undefined)
-    return hit(id, storageLabel(storage), [cluster, commonMessages.storage(), state.label], state, {
-      kind: 'command',
-      command: 'proxbox.cluster.capacity',
-      argument: id,
-    });
+    return hit(
+      id,
+      storageTitle(model, id, storage),
+      [cluster, commonMessages.storage(), state.label],
+      state,
+      {
+        kind: 'command',
+        command: 'proxbox.cluster.capacity',
+        argument: id,
+      },
+    );
   const record = model.node(id) ?? model.rule(id) ?? model.group(id);
   if (record === undefined) return undefined;
   const kindLabel = id.startsWith('node:')

@@ -12,11 +12,12 @@ import { nodeStateMessages } from '../../domain/states/nodeStateMessages.ts';
 import { describeGroup, describeRule } from '../../domain/states/placementStates.ts';
 import { stateText } from '../../domain/states/states.ts';
 import { formatFreeSpace } from '../../domain/states/storageStates.ts';
-import { nameText, resourceTitle, storageLabel } from '../../domain/text/labels.ts';
+import { nameText, resourceTitle } from '../../domain/text/labels.ts';
 import { disabledTags } from '../operations/disabledOperations.ts';
 import { guestTreeTags, hiddenTreeTags } from '../operations/hiddenOperations.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { guestKindLabel } from '../text/rowFormatting.ts';
+import { storageTitle } from '../text/storageTitle.ts';
 import { additionalGuestState, guestInRow, primaryRecord } from './guestPairs.ts';
 import type { RowFact } from './rowDescription.ts';
 import { stateFact } from './shortLabels.ts';
@@ -227,7 +228,7 @@ function storageRow(model: FleetModel, id: string, rowContext: MemberRowContext)
     isTimeDependent: false,
     row: toRow({
       ...base.parts,
-      label: storageLabel(storage),
+      label: storageTitle(model, id, storage),
       facts: [
         stateFact(base.state),
         { text: '', accessibleText: formatFreeSpace(storage) ?? '' },

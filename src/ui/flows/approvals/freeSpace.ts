@@ -10,13 +10,13 @@ import {
   type ReclaimableSpace,
 } from '../../../contract/intent/reclaimableSpace.ts';
 import type { ClusterEntry } from '../../../domain/model/fleetRecordLookup.ts';
-import { storageLabel } from '../../../domain/text/labels.ts';
 import { rightsMessages } from '../../access/rightsMessages.ts';
 import { capacityMessages } from '../../capacity/capacityMessages.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import { retentionViewMessages } from '../../text/retentionViewMessages.ts';
+import { storageTitle } from '../../text/storageTitle.ts';
 import { volumeMessages as messages } from '../../text/volumeMessages.ts';
 import { emptyListText, sizeText, volumeLossWarning, withoutGrouped } from '../../text/volumeText.ts';
 import { obtainAccess } from '../access/obtainAccess.ts';
@@ -64,7 +64,7 @@ export async function freeSpace(context: FlowContext, storageId: string): Promis
     void host.notify('info', joinSentences(emptyListText(list), ...list.notes));
     return host.runCommand('proxbox.cluster.capacity', storageId);
   }
-  const title = messages.pickTitle({ storage: storageLabel(storage) });
+  const title = messages.pickTitle({ storage: storageTitle(model, storageId, storage) });
   const chosen =
     (await host.pickMany(choices, { title, placeHolder: messages.pickPrompt(), matchOnDescription: true })) ??
     [];

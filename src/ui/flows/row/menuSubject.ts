@@ -1,5 +1,6 @@
 import { guestTitle } from '../../../contract/guestName.ts';
-import { nameText, resourceTitle, storageLabel } from '../../../domain/text/labels.ts';
+import { nameText, resourceTitle } from '../../../domain/text/labels.ts';
+import { storageTitle } from '../../text/storageTitle.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 
@@ -16,6 +17,6 @@ export function menuSubject({ model, selections }: FlowContext, id: string): str
     });
   if (guest !== undefined) return guestTitle(guest);
   if (resource !== undefined) return resourceTitle(resource);
-  if (storage !== undefined) return storageLabel(storage);
+  if (storage !== undefined) return storageTitle(model, id, storage);
   return nameText((model.cluster(id) ?? model.node(id) ?? model.rule(id) ?? model.group(id))?.name ?? id);
 }

@@ -72,7 +72,8 @@ async function confirmAndUpload(context: FlowContext, draft: Draft): Promise<voi
       messages.summary({
         filename,
         size: formatBytes(file.sizeBytes),
-        storage: storageLabel(storage),
+        // A standalone host has the name of its node.
+        storage: storage.node === cluster ? storage.name : storageLabel(storage),
         cluster,
       }),
       await uploadHint(file, filename).catch(explainFileError),
