@@ -20,7 +20,7 @@ export function ownName({ vmid, name }: NamedGuest): string | null {
 }
 
 /**
- * Writes a guest as sentences do: "VM 101 (web-1)". Without a type, it starts with "VMID".
+ * Writes a guest as the API, webhooks and the command line do: "VM 101 (web-1)". Without a type, it starts with "VMID".
  * Lists in alarms use only the name, for brevity, and findings about the HA configuration quote its IDs.
  */
 export function guestLabel({ kind, vmid, name }: NamedGuest): string {
@@ -29,11 +29,22 @@ export function guestLabel({ kind, vmid, name }: NamedGuest): string {
   return shown === null ? id : `${id} (${plainText(shown, 60)})`;
 }
 
-/** Writes a guest as lists and page titles do, where users look for its name: "web-1 (VM 101)". */
+/** Writes a guest as screens do, where users look for its name: "web-1 (VM 101)". */
 export function guestTitle(guest: NamedGuest): string {
   const id = guestLabel({ kind: guest.kind, vmid: guest.vmid });
   const name = ownName(guest);
   return name === null ? id : `${plainText(name, 60)} (${id})`;
+}
+
+/** The result of `guestLabel` with a name, which is a DNS name. A backup's log has the guest's type in that place. */
+const labelPattern = /\b((?:VM|CT|VMID) \d+) \((?!qemu\)|lxc\))([A-Za-z0-9][A-Za-z0-9.…-]*)\)/g;
+
+/**
+ * Turns each `guestLabel` in a text into a `guestTitle`. Screens show texts from servers of any version, and those keep
+ * their released form for scripts.
+ */
+export function withNameFirst(text: string): string {
+  return text.includes(' (') ? text.replace(labelPattern, '$2 ($1)') : text;
 }
 
 /** Like `guestLabel`, for a guest that is known by its HA resource ID, such as `vm:101`. */

@@ -100,7 +100,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
 
   // This test must run first, because a recently reported alarm triggers no second notification.
   it('shows a critical alarm as an error whose button opens the alarm', async () => {
-    const paused = withSubject('VM 1010 (db-01)', guestAlarmMessages.ioError());
+    const paused = withSubject('db-01 (VM 1010)', guestAlarmMessages.ioError());
     const isReported = async (): Promise<boolean> =>
       (await workbench.notifications()).some((text) => paused.test(text));
     setDatabaseStatus('io-error')(simulator, workbench);
@@ -173,7 +173,7 @@ describe('incidents in a 1024x768 window while another connection is failing', f
           "the cluster's row to show the condition of the alarm",
           async () => {
             const summary = await alarms.locator('#alarms tbody .wide').first().innerText();
-            const [condition = summary] = summary.replace('db-01 (VM 1010)', 'VM 1010 (db-01)').split(',');
+            const [condition = summary] = summary.split(',');
             const { description, ariaLabel } = await tree.waitForRow('prod');
             // A condition that is too long for the row is left to the tooltip and screen readers.
             return (

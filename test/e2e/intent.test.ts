@@ -5,6 +5,7 @@ import path from 'node:path';
 import { waitUntil } from '../../scripts/lib/processes.ts';
 import { lossMessages } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
 import { approvalRequestMessages } from '../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
+import { withNameFirst } from '../../src/contract/guestName.ts';
 import { quorumStateMessages } from '../../src/domain/states/quorumStateMessages.ts';
 import { activityMessages } from '../../src/ui/activity/activityMessages.ts';
 import { approvalViewMessages } from '../../src/ui/approvals/approvalViewMessages.ts';
@@ -106,8 +107,8 @@ describe('changing guests with two-person approval', function () {
     workbench.webviewFrame(`${planPageMessages.runTitle()}: shop.proxbox-intent.yaml → lab`);
   const applyButton = changeTextMessages.applyButton({ count: 3 });
   const approvedByTom = requestStateMessages.approved({ approver: 'tom' });
-  const oldWiki = vmOnCluster('lab', 105, 'old-wiki');
-  const database = vmOnCluster('lab', 103, 'db-01');
+  const oldWiki = withNameFirst(vmOnCluster('lab', 105, 'old-wiki'));
+  const database = withNameFirst(vmOnCluster('lab', 103, 'db-01'));
 
   it("opens the demo's waiting request in the Overview's webview, and rejects it", async () => {
     await workbench.runCommand('Proxbox: Show Overview');

@@ -25,7 +25,7 @@ import { guestPageMessages } from '../../src/ui/guest/guestPageMessages.ts';
 import { haImpactMessages } from '../../src/ui/operations/haImpactMessages.ts';
 import { nodeImpactMessages } from '../../src/ui/operations/nodeImpactMessages.ts';
 import { inOrder, startsWith } from '../support/expectedTexts.ts';
-import { vmLabel, vmTitle } from '../support/guestLabels.ts';
+import { vmTitle } from '../support/guestLabels.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { access, closePages, eventually, extensionId, openTabs, setConnections } from './support/access.ts';
 import { runCommand, typedInTerminals } from './support/scriptedCommands.ts';
@@ -179,7 +179,7 @@ describe("an operator's day", function () {
     );
     assert.match(
       drained.at(-1) ?? '',
-      inOrder(messagePattern(nodeImpactMessages.incomplete, { node: 'pve1' }), vmLabel(101, 'web-1')),
+      inOrder(messagePattern(nodeImpactMessages.incomplete, { node: 'pve1' }), vmTitle(101, 'web-1')),
     );
     await eventually(
       'only the guest that HA moves to remain',
@@ -240,7 +240,7 @@ describe("an operator's day", function () {
   const rollBackWithApproval = async (): Promise<void> => {
     const snapshot = 'before-upgrade';
     await runCommand('proxbox.guest.compareSnapshots', { id: guest(103), snapshot });
-    const comparison = `${vmLabel(103, 'db-01')}: ${snapshot} ↔ ${guestPageMessages.currentConfig()}`;
+    const comparison = `${vmTitle(103, 'db-01')}: ${snapshot} ↔ ${guestPageMessages.currentConfig()}`;
     const titles = (): string[] => openTabs().map(({ label }) => label);
     await eventually('the comparison', () => (titles().includes(comparison) ? true : undefined), titles);
     const sides = vscode.workspace.textDocuments.filter(({ uri }) => uri.scheme === textSchemes.snapshot);

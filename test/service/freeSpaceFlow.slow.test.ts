@@ -4,6 +4,7 @@ import { backupGroupMessages } from '../../src/aggregator/changes/checks/space/b
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { operatorMessages } from '../../src/cli/operator/operatorMessages.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
+import { withNameFirst } from '../../src/contract/guestName.ts';
 import { runBackupJob } from '../../src/simulator/world/backupJobs.ts';
 import { storeBackup } from '../../src/simulator/world/backups.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';
@@ -146,11 +147,14 @@ describe('Free Space', () => {
       .finally(() => page.dispose());
     flows.answers.push('VM 7950', 'not needed');
     await runPageAction(flows.context, { kind: 'freeSpace', id: nas });
-    assert.ok(flows.shown.prompts.at(-1)?.text.includes(doubt), JSON.stringify(flows.shown.prompts));
+    assert.ok(
+      flows.shown.prompts.at(-1)?.text.includes(withNameFirst(doubt)),
+      JSON.stringify(flows.shown.prompts),
+    );
     flows.dispose();
     flows = await openFlows(service, 'aggregator', 'tom');
     await flows.run('deletion.execute', 'request/main/1', 'nas');
-    assert.ok(flows.shown.prompts.at(-1)?.text.includes(doubt));
+    assert.ok(flows.shown.prompts.at(-1)?.text.includes(withNameFirst(doubt)));
     assert.equal(count(), 0);
   });
 

@@ -129,6 +129,22 @@ describe('the flows of a shared aggregator', () => {
     assert.deepEqual([(await mira.server.intent.runs({ limit: 5 })).rows, mira.context.plans.all], [[], []]);
   });
 
+  it("send a page to its renderer with each guest's name first", () => {
+    const page = openOverviewPage('', { ...mira.context, run: async () => {}, copy: async () => {} });
+    const content = { ...page.build(Date.now()), tab: 'VM 101 (web-1)', title: 'VM 101 (web-1)' };
+    page.build = () => content;
+    const titles = new Set<string | undefined>();
+    const session = new PageSession(mira.context, page, {
+      type: 'proxbox.overview',
+      isVisible: () => true,
+      setTitle: (title) => titles.add(title),
+      post: ({ head }) => titles.add(head?.title),
+    });
+    session.receive({ type: 'ready' });
+    session.dispose();
+    assert.deepEqual([...titles], ['web-1 (VM 101)']);
+  });
+
   it('open the page that each link of the navigation row stands for', async () => {
     const { context, shown } = mira;
     const page = openOverviewPage('', { ...context, run: async () => {}, copy: async () => {} });

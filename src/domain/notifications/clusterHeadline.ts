@@ -1,3 +1,4 @@
+import { withNameFirst } from '../../contract/guestName.ts';
 import type { Alarm } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
 import { clusterDisplayName } from '../fleet/clusterNames.ts';
@@ -8,7 +9,10 @@ import { nameText } from '../text/labels.ts';
 export function headlineWithCluster(model: FleetModel, alarm: Alarm, headline: string): string {
   // It names its server, and the connection's name before that would look like a second one.
   if (alarm.clusterId === null && alarm.id.includes(' backupServer:')) return headline;
-  return alarmMessages.withCluster({ cluster: alarmSourceName(model, alarm), headline });
+  return alarmMessages.withCluster({
+    cluster: alarmSourceName(model, alarm),
+    headline: withNameFirst(headline),
+  });
 }
 
 /** Returns the name of an alarm's cluster, or of its connection if that has not reported any cluster. */

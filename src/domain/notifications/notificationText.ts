@@ -1,4 +1,5 @@
 import { formatAge, formatDuration, formatNameList } from '../../base/format.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { severityOf } from '../alarms/alarm.ts';
@@ -27,7 +28,7 @@ const maxNames = 3;
 
 /** Formats a notification as one sentence: the cluster, what happened and the impact on guests. */
 export function notificationText(transition: TransitionName, content: NotificationContent): string {
-  return escapeLinks(buildText(transition, content)).trimEnd();
+  return escapeLinks(withNameFirst(buildText(transition, content))).trimEnd();
 }
 
 /** Returns the highest severity of the alarms that a notification reports. */

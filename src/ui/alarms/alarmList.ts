@@ -1,6 +1,6 @@
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
-import { guestLabel, guestTitle } from '../../contract/guestName.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
 import { maxHistoryGuests } from '../../contract/model/history.ts';
 import type { Block, Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
@@ -90,16 +90,16 @@ export class AlarmList {
     const { alarm, effects } = group;
     const { clusterId, recordId, acknowledged } = alarm;
     const worst = worstOf(group);
-    const subject = alarm.subject && withNameFirst(model, alarm, alarm.subject);
+    const subject = alarm.subject && withNameFirst(alarm.subject);
     // An alarm that escalates keeps its row.
     const id = baseAlarmId(alarm.id);
-    const headline = withNameFirst(model, alarm, staticHeadline(alarm));
+    const headline = withNameFirst(staticHeadline(alarm));
     const title = headlineWithCluster(model, alarm, headline);
     const cause = splitTitle(alarm.evidence).title;
     const object = recordLink(model, recordId, subject ?? '');
     const summary =
       cause !== null
-        ? [withNameFirst(model, alarm, cause)]
+        ? [withNameFirst(cause)]
         : subject !== null && headline.startsWith(subject)
           ? [object, headline.slice(subject.length)]
           : [headline];
@@ -151,20 +151,12 @@ export class AlarmList {
 
   /** An outage also says what will happen next. */
   #notes({ alarm, effects }: AlarmGroup): Span[] {
-    const problems = joinSentences(
-      ...effects.map((effect) => `${withNameFirst(this.#services.model, effect, staticHeadline(effect))}.`),
-    );
+    const problems = joinSentences(...effects.map((effect) => `${withNameFirst(staticHeadline(effect))}.`));
     return [
       ...(isOutage(alarm) ? [{ note: alarm.explanation }] : []),
       ...(problems === '' ? [] : [{ note: messages.related({ problems }) }]),
     ];
   }
-}
-
-/** Names the guest of a headline as lists do. Messages and the API keep their released form, with the VMID first. */
-function withNameFirst(model: FleetModel, { guests: [first] }: Alarm, headline: string): string {
-  const guest = first && model.guest(first.id);
-  return guest === undefined ? headline : headline.replace(guestLabel(guest), () => guestTitle(guest));
 }
 
 /** Returns when an alarm started or, failing that, when it was first observed. */

@@ -1,4 +1,5 @@
 import { joinSentences, plainText } from '../../base/text.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import type { ApprovalRequest, ApprovalRequestState } from '../../contract/intent/approvalRequest.ts';
 import { parseDelegatedActor } from '../../contract/intent/delegatedActor.ts';
 import { escapeLinks } from '../../domain/notifications/notificationText.ts';
@@ -57,7 +58,7 @@ export class RequestNotifier {
       kind: 'approval',
       transition: 'deletion',
       ...(request.state === 'failed' && { severity: 'warning' }),
-      text: escapeLinks(text),
+      text: escapeLinks(withNameFirst(text)),
       buttons: [
         {
           label: approvalViewMessages.review(),

@@ -2,6 +2,7 @@ import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { ActiveDrains } from '../operations/activeDrains.ts';
 import type { FlowServices } from './flowServices.ts';
+import { hostWithNamesFirst } from './hostWithNamesFirst.ts';
 import { PageSelections } from './pageSelections.ts';
 import { PlanRegistry } from './planRegistry.ts';
 
@@ -24,6 +25,7 @@ export function createFlowContext(services: FlowServices): FlowContext & Disposa
   const plans = new PlanRegistry(services);
   return {
     ...services,
+    host: hostWithNamesFirst(services.host),
     plans,
     selections: new PageSelections(),
     drains: new ActiveDrains(),

@@ -1,6 +1,7 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import { editorTabInput, navigationInput } from '../../contract/navigationInputs.ts';
 import type { PageHead } from '../../contract/page.ts';
 import type { PageAction } from '../../contract/pageElements.ts';
@@ -10,6 +11,7 @@ import type { PageController } from '../pages/pageController.ts';
 import { PageDiffer } from '../pages/pageDiffer.ts';
 import type { PageWatcher } from '../pages/pageUpdates.ts';
 import { watchPage } from '../pages/pageUpdates.ts';
+import { withNamesFirst } from '../text/namesFirst.ts';
 import type { FlowContext } from './flowContext.ts';
 import { navigate, navigationRow } from './navigation.ts';
 import { runPageAction } from './pageAction.ts';
@@ -109,9 +111,9 @@ export class PageSession implements Disposable {
     const content = { ...this.#page.build(nowMs), navigation, editorTab: this.#surface.editorTab?.state() };
     if (this.#surface.hasOwnNavigation)
       content.menus &&= content.menus.filter((menu) => !menu.isInNavigation);
-    this.#surface.setTitle(content.tab);
+    this.#surface.setTitle(withNameFirst(content.tab));
     const message = this.#differ.computeUpdate(this.#page.pageKey, content, nowMs);
-    if (message !== null && this.#isReady) this.#surface.post(message);
+    if (message !== null && this.#isReady) this.#surface.post(withNamesFirst(message));
   }
 
   async #handleAction(action: PageAction): Promise<void> {

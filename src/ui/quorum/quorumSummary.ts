@@ -1,6 +1,7 @@
 import { formatAge } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import type { Quorum } from '../../contract/model/cluster.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { severityOf } from '../../domain/alarms/alarm.ts';
@@ -352,7 +353,7 @@ function alarmLines(model: FleetModel, alarms: readonly Alarm[], nowMs: number):
     const headline = escapeMarkdown(headlineWithCluster(model, alarm, alarmHeadline(alarm, nowMs)), 200);
     const acknowledgedBy =
       alarm.acknowledged === null ? '' : ` *${escapeMarkdown(acknowledgementText(alarm.acknowledged), 400)}*`;
-    return `- **${headline}**: ${escapeMarkdown(alarm.explanation, 400)}${acknowledgedBy}`;
+    return `- **${headline}**: ${escapeMarkdown(withNameFirst(alarm.explanation), 400)}${acknowledgedBy}`;
   });
   const omittedCount = countedAlarms(alarms.slice(maxTooltipAlarms)).length;
   const counts = severityCountsText(alarms);

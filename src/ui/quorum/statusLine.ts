@@ -1,4 +1,5 @@
 import { plainText } from '../../base/text.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { shortAlarmLabel } from '../../domain/alarms/alarmKinds.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
@@ -59,7 +60,9 @@ export function guestsPart(model: FleetModel, clusterId: string): Wordings {
 export function problemPart(model: FleetModel, alarm: Alarm, count: number, lead?: ClusterEntry): Wordings {
   const { subject, condition, kind, params } = alarm;
   const short = shortAlarmLabel(kind, { ...params, count });
-  const full = subject === null ? condition : alarmMessages.withSubject({ subject, condition });
+  const full = withNameFirst(
+    subject === null ? condition : alarmMessages.withSubject({ subject, condition }),
+  );
   // Its condition repeats the votes.
   if (kind === 'quorumLost') return [short];
   if (alarm.clusterId !== null) return [full, short];

@@ -3,12 +3,12 @@ import { guestLabel, type NamedGuest, ownName } from '../../contract/guestName.t
 import type { Span } from '../../contract/page.ts';
 import type { Cell } from '../../contract/pageElements.ts';
 
-/** Names a guest in a table: its name, and then its VMID in gray. */
+/** Names a guest in a table: its name, and then "(VM 101)" in gray. */
 export function guestNameCell(guest: NamedGuest): Cell {
   const name = ownName(guest);
   return name === null
     ? { text: guestLabel(guest) }
-    : { text: plainText(name, 60), detail: String(guest.vmid) };
+    : { text: plainText(name, 60), detail: `(${guestLabel({ kind: guest.kind, vmid: guest.vmid })})` };
 }
 
 /** Like `guestNameCell`, as rich text. With a record ID, the name links to the guest's page. */

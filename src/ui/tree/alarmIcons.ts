@@ -1,4 +1,5 @@
 import { capitalize } from '../../base/text.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmTone, needsAttention } from '../../domain/alarms/alarmProminence.ts';
@@ -25,9 +26,9 @@ export function alarmOfRow(model: FleetModel, clusterId: string, rowId: string):
 export function alarmRowFact(alarm: Alarm, label: string): Required<Omit<DetailedFact, 'isOptional'>> {
   const subject = alarm.subject === label ? null : alarm.subject;
   return {
-    text: capitalize(staticHeadline({ ...alarm, subject, impact: null })),
+    text: withNameFirst(capitalize(staticHeadline({ ...alarm, subject, impact: null }))),
     shorterTexts: briefAlarmTexts(alarm),
-    accessibleText: staticHeadline({ ...alarm, subject }),
+    accessibleText: withNameFirst(staticHeadline({ ...alarm, subject })),
   };
 }
 

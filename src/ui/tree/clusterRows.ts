@@ -23,6 +23,7 @@ import { disabledTags } from '../operations/disabledOperations.ts';
 import { hiddenClusterOperations, hiddenTreeTags, standaloneTags } from '../operations/hiddenOperations.ts';
 import { clusterLabelMessages } from '../text/clusterLabelMessages.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { withNamesFirst } from '../text/namesFirst.ts';
 import { rollingProgressText } from '../text/rollingProgress.ts';
 import { accessibleText } from '../text/rowFormatting.ts';
 import type { RowFact } from './rowDescription.ts';
@@ -106,7 +107,7 @@ function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: numb
   const otherAlarms = { count: total - (severityOf(alarm) === 'info' ? 0 : mergedCount) };
   const condition = { ...alarm, impact: null };
   const displayedAlarm = alarm.kind === 'nodeLost' ? alarm : condition;
-  return {
+  return withNamesFirst({
     text: nowMs === null ? staticHeadline(displayedAlarm) : rowHeadline(displayedAlarm, nowMs),
     shorterTexts: [
       staticHeadline(condition),
@@ -118,7 +119,7 @@ function alarmFact(alarm: Alarm, mergedCount: number, total: number, nowMs: numb
       staticHeadline(alarm),
       otherAlarms.count > 0 ? treeMessages.moreAlarms(otherAlarms) : null,
     ]),
-  };
+  });
 }
 
 /** Returns what was last known about a cluster whose aggregator cannot be reached. */

@@ -2,6 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
 import type { CountdownMilestone } from '../../contract/countdown.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
@@ -104,19 +105,19 @@ function heading(label: string, state: string | null): string {
 }
 
 function explanation(state: StateView): string {
-  const explanation = escapeMarkdown(state.explanation, 600);
+  const explanation = escapeMarkdown(withNameFirst(state.explanation), 600);
   return state.nextStep === null ? explanation : `${explanation} ${nextStepLine(state.nextStep)}`;
 }
 
 /** Describes an alarm that the state of its record does not reflect. */
 function alarmText(alarm: Alarm | undefined): string {
   if (alarm === undefined) return '';
-  const text = `**${escapeMarkdown(staticHeadline(alarm), 200)}.** ${escapeMarkdown(alarm.explanation, 600)}`;
+  const text = `**${escapeMarkdown(withNameFirst(staticHeadline(alarm)), 200)}.** ${escapeMarkdown(withNameFirst(alarm.explanation), 600)}`;
   return alarm.nextStep === '' ? text : `${text} ${nextStepLine(alarm.nextStep)}`;
 }
 
 function nextStepLine(step: string): string {
-  return `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(step)}`;
+  return `**${treeTooltipMessages.nextStep()}:** ${escapeMarkdown(withNameFirst(step))}`;
 }
 
 function facts(lines: readonly FactLine[]): string {

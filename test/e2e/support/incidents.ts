@@ -16,7 +16,7 @@ import { predictionMessages } from '../../../src/ha/prediction/predictionMessage
 import { createCa, createNodeCertificate } from '../../../src/simulator/certificate.ts';
 import type { Simulator } from '../../../src/simulator/simulator.ts';
 import { statusBarMessages } from '../../../src/ui/quorum/statusBarMessages.ts';
-import { vmLabel } from '../../support/guestLabels.ts';
+import { vmTitle } from '../../support/guestLabels.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { downPart, offlinePart } from '../../support/statusTexts.ts';
 import {
@@ -185,7 +185,7 @@ export const incidents: readonly Incident[] = [
     begin: setDatabaseStatus('io-error'),
     brief: withSubject('db-01', guestAlarmMessages.ioError()),
     ...reportedAs(
-      withSubject(vmLabel(1010, 'db-01'), withAge(guestAlarmMessages.ioError())),
+      withSubject(vmTitle(1010, 'db-01'), withAge(guestAlarmMessages.ioError())),
       messagePattern(alarmMessages.guestsDown, { count: 1 }),
     ),
     explanation: inSequence(

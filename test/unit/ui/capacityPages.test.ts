@@ -279,7 +279,7 @@ describe('the storage page', () => {
       `${capacityMessages.metadata()} ${capacityMessages.metadataUsage({ percent: '85%' })}`,
       capacityMessages.guestsPending({ count: 2 }),
       spaceMessages.unlistedGuest({ vmid: 999 }),
-      'db 101 · 32 GiB · pve1',
+      'db (VM 101) · 32 GiB · pve1',
     ])
       assert.ok(text.includes(part), `${part}\n${text}`);
     assert.deepEqual(
@@ -318,6 +318,16 @@ describe('the storage page', () => {
     const free = { [spaceMessages.free()]: 0.4 };
     assert.deepEqual(await sharesFor(500), { db: 0.5, [spaceMessages.otherData()]: 0.1, ...free });
     assert.deepEqual(await sharesFor(700), { [capacityMessages.used()]: 0.6, ...free });
+  });
+
+  it('does not name the only node of a standalone host in its title', () => {
+    const clusters = [buildCluster('prod', { mode: 'standalone' })];
+    const fixture = openModel({
+      demo: { ...buildFleet('prod'), clusters, storages: [buildStorage('local')] },
+    });
+    const page = open('storage:demo.prod/local@pve1', fixture);
+    assert.equal(page.build(builtAtMs).title, 'local');
+    page.dispose();
   });
 
   it('reports a load error and keeps the known facts', async () => {

@@ -463,7 +463,7 @@ describe('HA resource notifications', () => {
     const [first] = fixture.takeNotifications();
     assert.equal(
       first?.text,
-      alarmNotification('prod', headline('VM 101 (guest-101)', guestAlarmMessages.inError())),
+      alarmNotification('prod', headline('guest-101 (VM 101)', guestAlarmMessages.inError())),
     );
     assert.deepEqual(first.buttons[1], {
       label: alarmMessages.openGuest(),
@@ -473,7 +473,7 @@ describe('HA resource notifications', () => {
     fixture.change({}, { resources: [102, 103, 104, 105].map(inError) });
     await fixture.advance(10_000);
     const names = formatNameList(
-      [102, 103, 104, 105].map((vmid) => `VM ${vmid} (guest-${vmid})`),
+      [102, 103, 104, 105].map((vmid) => `guest-${vmid} (VM ${vmid})`),
       3,
     );
     assert.deepEqual(fixture.texts(), [
@@ -495,7 +495,7 @@ describe('HA resource notifications', () => {
     assert.deepEqual(fixture.texts(), []);
     await fixture.advance(20_000);
     assert.deepEqual(fixture.texts(), [
-      alarmNotification('prod', headline('VM 101 (guest-101)', guestAlarmMessages.noEligibleNode())),
+      alarmNotification('prod', headline('guest-101 (VM 101)', guestAlarmMessages.noEligibleNode())),
     ]);
   });
 

@@ -73,7 +73,7 @@ describe('startup summary', () => {
       alarmMessages.withCluster({
         cluster: 'lab',
         headline: headline(
-          'VM 101 (guest-101)',
+          'guest-101 (VM 101)',
           guestAlarmMessages.inError(),
           guestAlarmMessages.inErrorImpact(),
         ),

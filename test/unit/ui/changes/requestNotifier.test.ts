@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { withNameFirst } from '../../../../src/contract/guestName.ts';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Me } from '../../../../src/contract/intent/identity.ts';
 import { approvalViewMessages } from '../../../../src/ui/approvals/approvalViewMessages.ts';
@@ -8,7 +9,7 @@ import { vmOnCluster } from '../../../support/guestLabels.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
 import { meWith, ownRequest, requestWith, snapshotWith } from './approvalRequestSupport.ts';
 
-const guest = vmOnCluster('prod', 105, 'db-01');
+const guest = withNameFirst(vmOnCluster('prod', 105, 'db-01'));
 
 describe('notifications for approval requests', () => {
   let isOn: boolean;
@@ -45,7 +46,7 @@ describe('notifications for approval requests', () => {
       notifier.check([snapshotWith({ requests, me, clusterNameOf: (key) => `${key} (demo)` })])[0]?.text ??
       '';
     marked([], meWith());
-    const demoGuest = vmOnCluster('prod (demo)', 105, 'db-01');
+    const demoGuest = withNameFirst(vmOnCluster('prod (demo)', 105, 'db-01'));
     assert.match(
       marked([requestWith()], meWith()),
       messagePattern(destroyRequestMessages.requested, { guest: demoGuest }),

@@ -139,7 +139,7 @@ describe('the prediction page', () => {
     const firstLineOf = (section: string): string => lines[lines.indexOf(`${section}:`) + 1] ?? '';
     assertStartsWith(lines[0], `${predictionPageMessages.whatIfTitle()}: ${failureSubtitle('pve1', 1)} (`);
     assert.match(lines[2] ?? '', messagePattern(predictionPageMessages.quorumHoldsWithVotes));
-    assert.match(firstLineOf(predictionPageMessages.affectedGuests()), /^- guest-(\d+) \1 · pve1 · /);
+    assert.match(firstLineOf(predictionPageMessages.affectedGuests()), /^- guest-(\d+) \(VM \1\) · pve1 · /);
     assert.equal(
       firstLineOf(predictionPageMessages.timeline()),
       `- ${failoverStepMessages.timelineNodesFail({ nodes: 'pve1', count: 1 })}`,

@@ -5,7 +5,7 @@ describe('the name of a guest in a table', () => {
   it('comes before its VMID', () => {
     assert.deepEqual(guestNameCell({ kind: 'lxc', vmid: 151, name: 'CT15' }), {
       text: 'CT15',
-      detail: '151',
+      detail: '(CT 151)',
     });
   });
 

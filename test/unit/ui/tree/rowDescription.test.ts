@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
+import { withNameFirst } from '../../../../src/contract/guestName.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { shortAlarmLabel } from '../../../../src/domain/alarms/alarmKinds.ts';
 import { staticHeadline } from '../../../../src/domain/alarms/alarmText.ts';
@@ -79,7 +80,10 @@ describe('the description of a tree row', () => {
         [],
       );
       const alarm = model.alarms.forCluster(clusterId)[0] ?? assert.fail();
-      assertIncludes((await tree.tooltip(clusterId)).markdown, escapeMarkdown(staticHeadline(alarm)));
+      assertIncludes(
+        (await tree.tooltip(clusterId)).markdown,
+        escapeMarkdown(withNameFirst(staticHeadline(alarm))),
+      );
       assertIncludes(tree.row(clusterId)?.accessibleLabel, alarm.condition);
     });
 
