@@ -10,6 +10,8 @@ export interface EventGroup {
   readonly events: readonly [FeedEvent, ...FeedEvent[]];
   /** The groups of the guests that went down with this node. */
   readonly guests: readonly EventGroup[];
+  /** Proxmox's task for the creation that is the only event of this group. */
+  readonly task?: FeedEvent;
 }
 
 /**
@@ -35,6 +37,8 @@ const transitionalStates: ReadonlySet<string | null> = new Set([
 /** Tasks that change whether or where a guest runs. */
 const stateChangingTask =
   /^(?:qm|vz)(?:start|stop|shutdown|reboot|reset|suspend|resume|pause|migrate)$|^qmigrate$|^ha/;
+
+const creationTask = /^(?:qm|vz)(?:create|clone)$/;
 
 /**
  * Groups events by node or guest.
@@ -68,7 +72,40 @@ export function groupEvents(events: readonly FeedEvent[], nestGuests: boolean): 
       ? [{ events: groupedEvents, guests: [] }]
       : groupedEvents.map((item) => ({ events: [item], guests: [] })),
   );
-  return nestGuests ? nestGuestGroups(groups) : groups;
+  return nestCreationTasks(nestGuests ? nestGuestGroups(groups) : groups);
+}
+
+/** Moves the successful task of a creation under its entry in the journal, so that one creation has one row. */
+function nestCreationTasks(groups: readonly EventGroup[]): EventGroup[] {
+  const unmatched = new Set(
+    groups
+      .map(({ events: [item] }) => item)
+      .filter(
+        ({ event }) => event.kind === 'task' && event.to === 'OK' && creationTask.test(event.detail ?? ''),
+      ),
+  );
+  const nested = new Set<FeedEvent>();
+  const withTasks = groups.map((group) => {
+    const [{ connectionId, event: action }] = group.events;
+    if (action.kind !== 'action' || !action.detail?.startsWith('intent_create_')) return group;
+    const candidates = [...unmatched].filter(
+      ({ connectionId: source, event }) =>
+        source === connectionId &&
+        event.cluster === action.cluster &&
+        event.user === action.user &&
+        (event.actor ?? action.actor) === action.actor &&
+        Math.abs(event.atMs - action.atMs) <= maxGapMs,
+    );
+    const task =
+      candidates.find(({ event }) => event.vmid === action.vmid) ??
+      // A clone's task names the template.
+      candidates.find(({ event }) => event.detail?.endsWith('clone'));
+    if (task === undefined) return group;
+    unmatched.delete(task);
+    nested.add(task);
+    return { ...group, task };
+  });
+  return withTasks.filter(({ events: [item] }) => !nested.has(item));
 }
 
 interface PendingGroup {

@@ -23,15 +23,18 @@ export function groupRows(
 ): TableRow[] {
   const [first, ...others] = group.events;
   const id = `event:${first.connectionId}.${first.event.id}`;
+  const stepRow = (item: FeedEvent): TableRow =>
+    eventRow(item.event, contextOf(item, `step:${item.connectionId}.${item.event.id}`, id));
   if (others.length === 0 && group.guests.length === 0)
-    return [eventRow(first.event, contextOf(first, id, parentId))];
+    return [
+      eventRow(first.event, contextOf(first, id, parentId)),
+      ...(group.task ? [stepRow(group.task)] : []),
+    ];
   const context = contextOf(first, id, parentId);
   const summary = summaryOf(group, (item) => contextOf(item, id, parentId).isUnexpected, context.nowMs);
   return [
     summaryRow(summary.subjectEvent, context, summary),
-    ...group.events.map((item) =>
-      eventRow(item.event, contextOf(item, `step:${item.connectionId}.${item.event.id}`, id)),
-    ),
+    ...group.events.map(stepRow),
     ...group.guests.flatMap((guest) => groupRows(guest, contextOf, id)),
   ];
 }

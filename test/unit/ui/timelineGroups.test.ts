@@ -153,6 +153,31 @@ describe('groups of timeline events', () => {
     assert.deepEqual(heads(rows), rows);
   });
 
+  it('give one row to a creation and its task, unless that failed or is unrelated', () => {
+    const creation = buildEvent({
+      kind: 'action',
+      subject: 'qemu/140',
+      vmid: 140,
+      detail: 'intent_create_qemu',
+      user: 'root@pam',
+      actor: 'mira',
+      result: 'succeeded',
+      atMs: ago(20),
+    });
+    const own = task('qmcreate', 20, 140);
+    const counts = (other: HistoryEntry) => {
+      const rows = rowsOf([other, creation]);
+      return [heads(rows).length, rows.length];
+    };
+    for (const nested of [own, task('qmclone', 20, 9000)]) assert.deepEqual(counts(nested), [1, 2]);
+    for (const change of [{ to: 'no space' }, { vmid: 141 }, { actor: 'tom' }, { atMs: ago(30) }])
+      assert.deepEqual(counts({ ...own, ...change }), [2, 2]);
+    assert.equal(
+      heads(rowsOf([task('qmclone', 20, 9000), own, creation, { ...creation, vmid: 141 }])).length,
+      2,
+    );
+  });
+
   it("open a task's log from its row", () => {
     const [row] = rowsOf([task('vzdump', 20, 102)]);
     assert.deepEqual(row?.open, { kind: 'taskLog', id: 'cluster:demo.prod', upid: 'UPID:pve3:vzdump' });
