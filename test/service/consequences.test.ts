@@ -439,7 +439,7 @@ describe('the preview of consequences', () => {
     const [prompt] = await flows.run('ha.add', [id(vmids.local), id(vmids.shared)], null);
     assert.match(
       prompt?.text ?? '',
-      messagePattern(messages.cannotFailOver, { guest: 'VM 1060 (ci-runner-1)' }),
+      messagePattern(messages.cannotFailOver, { guest: 'ci-runner-1 (VM 1060)' }),
     );
     assert.equal(world().store.resources.has('vm:1060'), false);
   });

@@ -90,7 +90,7 @@ describe('the snapshots of a selection', () => {
 
   it('name every guest that an action skips', async () => {
     await flows.run('guest.shutdown', [id(110), id(105), id(901)], null);
-    assert.match(flows.shown.notifications.join(), /VM 105 .*901 /);
+    assert.match(flows.shown.notifications.join(), /VM 105\).*VM 901\)/);
   });
 
   it('are what the menu of a selected row acts on, but not that of another row', async () => {
