@@ -218,7 +218,7 @@ export const incidents: readonly Incident[] = [
       ),
       messagePattern(dataProtectionAlarmMessages.notBackedUp, { count: 2 }),
     ),
-    explanation: inSequence(/VM is locked/, /\d+ \S+, (VM|CT) \d+ \S+/),
+    explanation: inSequence(/VM is locked/, /\((VM|CT) \d+\), \S+ \((VM|CT) \d+\)/),
     end: backUp('OK', (vmid) => `INFO: Finished Backup of VM ${vmid} (00:00:09)`),
   },
   {
