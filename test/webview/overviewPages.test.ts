@@ -89,13 +89,14 @@ describe('the Overview and the Alarms page in a browser', () => {
     assert.equal(await shown.page.locator('#clusters thead th:visible').count(), columnIds.length);
   });
 
-  it('show each alarm on one line', async () => {
+  it('show each alarm on one line, and what follows an outage on a second', async () => {
     await shown.page.setViewportSize({ width: 920, height: 790 });
     await show(openListPage(openAlarmsPage, fixture));
     const heights = await shown.page
       .locator('.previews tbody tr')
       .evaluateAll((rows) => rows.map((row) => row.clientHeight));
-    assert.ok(heights.length > 3 && heights.every((height) => height < 30), heights.join());
+    const [outage = 0, ...others] = heights;
+    assert.ok(outage < 50 && others.length > 2 && others.every((height) => height < 30), heights.join());
   });
 
   for (const theme of Object.keys(themes) as ThemeName[])
