@@ -40,7 +40,7 @@ export const clusterPageMessages = defineMessages('clusterPage', {
   guestsHidden: 'Some guests are hidden',
   ofCores: 'of {count} {count:core|cores}',
   ofSize: 'of {size}',
-  reachableNodesOnly: 'Partial data',
+  reachableNodesOnly: 'Incomplete',
   listed: '{count} listed',
   lastKnown: 'Last known',
   cephState: 'Ceph: {state}',

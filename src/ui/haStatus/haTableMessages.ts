@@ -32,7 +32,7 @@ export const haTableMessages = defineMessages('haTable', {
   notLoaded: 'No data has been loaded from {cluster} yet.',
   sectionFailed: '{cluster}: {error} The last known state is shown.',
 
-  findings: 'Configuration checks',
+  findings: 'Checks',
   finding: 'Result',
   severity: 'Severity',
   explanation: 'Explanation',
