@@ -187,7 +187,7 @@ function commandsPage({ commands, menus, keybindings }: Manifest['contributes'])
   ]);
   return [
     '# Commands',
-    'Use the ID in key bindings. The command palette lists a command only while it has something to act on.',
+    'Use the ID in key bindings. The command palette lists a command only while it has something to act on. With one standalone node, it omits some more, which _Search Everything…_ finds.',
     table(['Title', 'ID', 'In the command palette', 'Keys'], rows),
   ];
 }

@@ -59,115 +59,118 @@ export const operationCommandIds = [
 export type OperationCommandId = (typeof operationCommandIds)[number];
 
 /** The commands with one flow for all hosts. */
-export type SharedCommandId =
-  | OperationCommandId
-  | 'proxbox.showOverview'
-  | 'proxbox.showAlarms'
-  | 'proxbox.showGuests'
-  | 'proxbox.showUpdates'
-  | 'proxbox.openNode'
-  | 'proxbox.view.search'
-  | 'proxbox.view.refresh'
-  | 'proxbox.guests.export'
-  | 'proxbox.cluster.open'
-  | 'proxbox.cluster.openHaStatus'
-  | 'proxbox.cluster.copySummary'
-  | 'proxbox.cluster.whatIf'
-  | 'proxbox.cluster.timeline'
-  | 'proxbox.cluster.exportTimeline'
-  | 'proxbox.cluster.capacity'
-  | 'proxbox.cluster.whatIfLost'
-  | 'proxbox.cluster.recoverGuests'
-  | 'proxbox.showBackups'
-  | 'proxbox.storage.freeSpace'
-  | 'proxbox.cluster.failedTasks'
-  | 'proxbox.cluster.setProtection'
-  | 'proxbox.row.openConsole'
-  | 'proxbox.row.openSsh'
-  | 'proxbox.row.openRemoteWindow'
-  | 'proxbox.row.copySshCommand'
-  | 'proxbox.row.changeSshDestination'
-  | 'proxbox.row.openInProxmox'
-  | 'proxbox.row.manageInProxmox'
-  | 'proxbox.row.openInNetBox'
-  | 'proxbox.row.copyId'
-  | 'proxbox.row.copyName'
-  | 'proxbox.row.copyMarkdown'
-  | 'proxbox.row.copyJson'
-  | 'proxbox.quorum.acknowledge'
-  | 'proxbox.alarm.acknowledge'
-  | 'proxbox.alarm.silence'
-  | 'proxbox.alarm.manageSilences'
-  | 'proxbox.alarm.markIntentionallyOff'
-  | 'proxbox.alarm.unmarkIntentionallyOff'
-  | 'proxbox.ha.recover'
-  | 'proxbox.off.noQuorum'
-  | 'proxbox.off.nodeLost'
-  | 'proxbox.off.notPermitted'
-  | 'proxbox.guest.open'
-  | 'proxbox.guest.explainPlacement'
-  | 'proxbox.guest.rollBack'
-  | 'proxbox.guest.compareSnapshots'
-  | 'proxbox.guest.delete'
-  | 'proxbox.guest.unlock'
-  | 'proxbox.guest.change'
-  | 'proxbox.guest.createVm'
-  | 'proxbox.guest.createContainer'
-  | 'proxbox.guest.editTags'
-  | 'proxbox.guest.editNotes'
-  | 'proxbox.guest.rename'
-  | 'proxbox.guest.editStartAtBoot'
-  | 'proxbox.guest.editHardware'
-  | 'proxbox.guest.editCpu'
-  | 'proxbox.guest.editMemory'
-  | 'proxbox.guest.resizeDisk'
-  | 'proxbox.guest.changeIso'
-  | 'proxbox.guest.editNetworkDevice'
-  | 'proxbox.guest.editBootOrder'
-  | 'proxbox.guest.addDisk'
-  | 'proxbox.guest.addNetworkDevice'
-  | 'proxbox.guest.editCloudInit'
-  | 'proxbox.guest.editDevices'
-  | 'proxbox.node.maintenanceReadiness'
-  | 'proxbox.storage.upload'
-  | 'proxbox.node.drain'
-  | 'proxbox.node.returnGuests'
-  | 'proxbox.node.enterMaintenance'
-  | 'proxbox.node.leaveMaintenance'
-  | 'proxbox.rollingUpdate.start'
-  | 'proxbox.rollingUpdate.open'
-  | 'proxbox.intent.newDocument'
-  | 'proxbox.cluster.export'
-  | 'proxbox.guest.export'
-  | 'proxbox.intent.plan'
-  | 'proxbox.intent.planAgain'
-  | 'proxbox.intent.showPlan'
-  | 'proxbox.intent.apply'
-  | 'proxbox.intent.cancelRest'
-  | 'proxbox.intent.openRun'
-  | 'proxbox.intent.openTaskLog'
-  | 'proxbox.intent.turnOnWrites'
-  | 'proxbox.intent.turnOffWrites'
-  | 'proxbox.intent.changeRules'
-  | 'proxbox.run.pause'
-  | 'proxbox.run.resume'
-  | 'proxbox.run.cancel'
-  | 'proxbox.deletion.open'
-  | 'proxbox.deletion.compare'
-  | 'proxbox.deletion.approve'
-  | 'proxbox.deletion.reject'
-  | 'proxbox.deletion.execute'
-  | 'proxbox.deletion.refresh'
-  | 'proxbox.demo.openTourStep'
-  | 'proxbox.showAccess'
-  | 'proxbox.audit.open'
-  | 'proxbox.audit.verify'
-  | 'proxbox.audit.export'
-  | 'proxbox.netbox.open'
-  | 'proxbox.netbox.compare'
-  | 'proxbox.netbox.update'
-  | 'proxbox.netbox.adopt'
-  | 'proxbox.netbox.sweep';
+export const sharedCommandIds = [
+  ...operationCommandIds,
+  'proxbox.showOverview',
+  'proxbox.showAlarms',
+  'proxbox.showGuests',
+  'proxbox.showUpdates',
+  'proxbox.openNode',
+  'proxbox.view.search',
+  'proxbox.view.refresh',
+  'proxbox.guests.export',
+  'proxbox.cluster.open',
+  'proxbox.cluster.openHaStatus',
+  'proxbox.cluster.copySummary',
+  'proxbox.cluster.whatIf',
+  'proxbox.cluster.timeline',
+  'proxbox.cluster.exportTimeline',
+  'proxbox.cluster.capacity',
+  'proxbox.cluster.whatIfLost',
+  'proxbox.cluster.recoverGuests',
+  'proxbox.showBackups',
+  'proxbox.storage.freeSpace',
+  'proxbox.cluster.failedTasks',
+  'proxbox.cluster.setProtection',
+  'proxbox.row.openConsole',
+  'proxbox.row.openSsh',
+  'proxbox.row.openRemoteWindow',
+  'proxbox.row.copySshCommand',
+  'proxbox.row.changeSshDestination',
+  'proxbox.row.openInProxmox',
+  'proxbox.row.manageInProxmox',
+  'proxbox.row.openInNetBox',
+  'proxbox.row.copyId',
+  'proxbox.row.copyName',
+  'proxbox.row.copyMarkdown',
+  'proxbox.row.copyJson',
+  'proxbox.quorum.acknowledge',
+  'proxbox.alarm.acknowledge',
+  'proxbox.alarm.silence',
+  'proxbox.alarm.manageSilences',
+  'proxbox.alarm.markIntentionallyOff',
+  'proxbox.alarm.unmarkIntentionallyOff',
+  'proxbox.ha.recover',
+  'proxbox.off.noQuorum',
+  'proxbox.off.nodeLost',
+  'proxbox.off.notPermitted',
+  'proxbox.guest.open',
+  'proxbox.guest.explainPlacement',
+  'proxbox.guest.rollBack',
+  'proxbox.guest.compareSnapshots',
+  'proxbox.guest.delete',
+  'proxbox.guest.unlock',
+  'proxbox.guest.change',
+  'proxbox.guest.createVm',
+  'proxbox.guest.createContainer',
+  'proxbox.guest.editTags',
+  'proxbox.guest.editNotes',
+  'proxbox.guest.rename',
+  'proxbox.guest.editStartAtBoot',
+  'proxbox.guest.editHardware',
+  'proxbox.guest.editCpu',
+  'proxbox.guest.editMemory',
+  'proxbox.guest.resizeDisk',
+  'proxbox.guest.changeIso',
+  'proxbox.guest.editNetworkDevice',
+  'proxbox.guest.editBootOrder',
+  'proxbox.guest.addDisk',
+  'proxbox.guest.addNetworkDevice',
+  'proxbox.guest.editCloudInit',
+  'proxbox.guest.editDevices',
+  'proxbox.node.maintenanceReadiness',
+  'proxbox.storage.upload',
+  'proxbox.node.drain',
+  'proxbox.node.returnGuests',
+  'proxbox.node.enterMaintenance',
+  'proxbox.node.leaveMaintenance',
+  'proxbox.rollingUpdate.start',
+  'proxbox.rollingUpdate.open',
+  'proxbox.intent.newDocument',
+  'proxbox.cluster.export',
+  'proxbox.guest.export',
+  'proxbox.intent.plan',
+  'proxbox.intent.planAgain',
+  'proxbox.intent.showPlan',
+  'proxbox.intent.apply',
+  'proxbox.intent.cancelRest',
+  'proxbox.intent.openRun',
+  'proxbox.intent.openTaskLog',
+  'proxbox.intent.turnOnWrites',
+  'proxbox.intent.turnOffWrites',
+  'proxbox.intent.changeRules',
+  'proxbox.run.pause',
+  'proxbox.run.resume',
+  'proxbox.run.cancel',
+  'proxbox.deletion.open',
+  'proxbox.deletion.compare',
+  'proxbox.deletion.approve',
+  'proxbox.deletion.reject',
+  'proxbox.deletion.execute',
+  'proxbox.deletion.refresh',
+  'proxbox.demo.openTourStep',
+  'proxbox.showAccess',
+  'proxbox.audit.open',
+  'proxbox.audit.verify',
+  'proxbox.audit.export',
+  'proxbox.netbox.open',
+  'proxbox.netbox.compare',
+  'proxbox.netbox.update',
+  'proxbox.netbox.adopt',
+  'proxbox.netbox.sweep',
+] as const;
+
+export type SharedCommandId = (typeof sharedCommandIds)[number];
 
 /** The commands that each host implements in its own way. */
 export type HostCommandId =

@@ -11,6 +11,7 @@ import { openForm } from '../ui/forms/openForm.ts';
 import type { Host } from '../ui/host/host.ts';
 import { hostMessages } from '../ui/host/hostMessages.ts';
 import { UserFacingError } from '../ui/host/userFacingError.ts';
+import { browserCommands } from './commandMenus.ts';
 import type { Connection } from './connection/connect.ts';
 import { openFile, pickUpload } from './dialogs/fileDialogs.ts';
 import { prompts, showSearch } from './dialogs/prompts.ts';
@@ -95,6 +96,7 @@ export function createBrowserHost(
     async openExternal(url) {
       if (/^https?:\/\//i.test(url)) window.open(url, '_blank', 'noreferrer');
     },
+    commands: browserCommands,
     async runCommand(id, argument, selection) {
       try {
         // The search must not wait for other code, because the user starts typing at once.

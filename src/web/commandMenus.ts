@@ -2,13 +2,14 @@ import * as z from 'zod';
 import { DisposableStore } from '../base/lifecycle.ts';
 import { parseJson } from '../base/parseJson.ts';
 import { waitWithTimeout } from '../base/waitWithTimeout.ts';
-import type { SharedCommandId } from '../contract/commandIds.ts';
-import type { Flow, FlowContext } from '../ui/flows/flowContext.ts';
+import { type CommandId, sharedCommandIds } from '../contract/commandIds.ts';
+import type { FlowContext } from '../ui/flows/flowContext.ts';
+import { type ContextKeys, contextKeys, listedCommands } from '../ui/flows/offeredCommands.ts';
 import { menuSubject } from '../ui/flows/row/menuSubject.ts';
+import type { DeclaredCommand } from '../ui/host/declaredCommands.ts';
 import { menuFlags } from '../ui/host/menus/menuConditions.ts';
 import { type MenuEntry, pageMenu } from '../ui/host/menus/pageMenu.ts';
 import type { PickItem } from '../ui/host/prompts.ts';
-import { changesContext, paletteContext } from '../ui/palette/paletteContext.ts';
 import { startTypeAhead } from './dialogs/typeAhead.ts';
 import { loadDeferredCode } from './loadDeferredCode.ts';
 import { webMessages } from './webMessages.ts';
@@ -18,8 +19,7 @@ import { webMessages } from './webMessages.ts';
 /** The build fills this in from the extension's manifest. `when` is the condition of the Command Palette. */
 declare const manifestCommands: Readonly<Record<string, { readonly title: string; readonly when: string }>>;
 
-type CommandTable = Readonly<Record<SharedCommandId, Flow>>;
-type CommandItem = PickItem & { readonly command?: SharedCommandId };
+type CommandItem = PickItem & { readonly command?: CommandId };
 
 /** These commands open an intent document for editing, or run a program. */
 const editorCommands = [
@@ -28,6 +28,12 @@ const editorCommands = [
   'proxbox.row.openSsh',
   'proxbox.row.openRemoteWindow',
 ];
+
+/** The commands that the browser offers. */
+export const browserCommands: readonly DeclaredCommand[] = sharedCommandIds.flatMap((id) => {
+  const declared = manifestCommands[id];
+  return declared === undefined || editorCommands.includes(id) ? [] : { id, ...declared };
+});
 
 const firstPollTimeoutMs = 10_000;
 
@@ -47,10 +53,9 @@ export async function showCommands(context: FlowContext): Promise<void> {
 }
 
 async function listAndRun(context: FlowContext): Promise<void> {
-  const [keys, { commandTable }] = await Promise.all([contextKeys(context), loadDeferredCode()]);
-  const items = Object.entries(manifestCommands)
-    .filter(([, { when }]) => when === '' || when.split(' && ').every((key) => keys[key]))
-    .flatMap(([command]) => commandItem(commandTable, command))
+  const [keys] = await Promise.all([loadContextKeys(context), loadDeferredCode()]);
+  const items = listedCommands(browserCommands, keys)
+    .flatMap(({ id }) => commandItem(id))
     .sort((a, b) => a.label.localeCompare(b.label));
   await pickCommand(context, webMessages.commands(), items);
 }
@@ -62,13 +67,13 @@ export async function showRowMenu(context: FlowContext, event: MouseEvent): Prom
   const row = rowSchema.safeParse(parseJson(element?.dataset.vscodeContext ?? '')).data;
   if (row === undefined || getSelection()?.isCollapsed === false) return;
   event.preventDefault();
-  const [keys, { commandTable }] = await Promise.all([contextKeys(context), loadDeferredCode()]);
+  const [keys] = await Promise.all([loadContextKeys(context), loadDeferredCode()]);
   const entries = pageMenu(
     { ...row, isSimulated: false },
     menuFlags.filter((flag) => keys[flag]),
   );
   const subject = menuSubject(context, row.rowId);
-  await pickCommand(context, webMessages.actions({ subject }), flatten(commandTable, entries), row);
+  await pickCommand(context, webMessages.actions({ subject }), flatten(entries), row);
 }
 
 async function pickCommand(
@@ -83,12 +88,8 @@ async function pickCommand(
   if (command !== undefined) await host.runCommand(command, argument);
 }
 
-async function contextKeys({
-  model,
-  clock,
-  poller,
-  netbox,
-}: FlowContext): Promise<Readonly<Record<string, boolean>>> {
+async function loadContextKeys(context: FlowContext): Promise<ContextKeys> {
+  const { clock, poller } = context;
   if (poller.snapshots.length === 0) {
     // The first poll starts only when the stream is connected, which can be after the page has appeared.
     const listeners = new DisposableStore();
@@ -98,32 +99,20 @@ async function contextKeys({
     await waitWithTimeout(polled, clock, firstPollTimeoutMs);
     listeners.dispose();
   }
-  return {
-    ...paletteContext(model, clock.now()),
-    ...changesContext(poller.snapshots),
-    'proxbox.hasConnections': true,
-    'proxbox.hasNetBox': netbox.snapshots.length > 0,
-    isWorkspaceTrusted: true,
-  };
+  return contextKeys(context);
 }
 
-function isSharedCommand(table: CommandTable, command: string): command is SharedCommandId {
-  return Object.hasOwn(table, command);
-}
-
-function commandItem(table: CommandTable, command: string): CommandItem | [] {
-  const label = manifestCommands[command]?.title;
-  return label === undefined || !isSharedCommand(table, command) || editorCommands.includes(command)
-    ? []
-    : { label, command };
+function commandItem(command: string): CommandItem | [] {
+  const declared = browserCommands.find(({ id }) => id === command);
+  return declared === undefined ? [] : { label: declared.title, command: declared.id };
 }
 
 /** Lists each submenu under a heading, after the top-level commands. One list is easier to filter and to touch. */
-function flatten(table: CommandTable, entries: readonly MenuEntry[]): CommandItem[] {
+function flatten(entries: readonly MenuEntry[]): CommandItem[] {
   return [
-    ...entries.flatMap((entry) => ('command' in entry ? commandItem(table, entry.command) : [])),
+    ...entries.flatMap((entry) => ('command' in entry ? commandItem(entry.command) : [])),
     ...entries.flatMap((entry) =>
-      'entries' in entry ? [{ label: entry.label, isSeparator: true }, ...flatten(table, entry.entries)] : [],
+      'entries' in entry ? [{ label: entry.label, isSeparator: true }, ...flatten(entry.entries)] : [],
     ),
   ];
 }

@@ -125,7 +125,8 @@ describe('daily work on one host', function () {
   });
 
   it("returns the keyboard to the guest table after a row's menu", async () => {
-    await workbench.runCommand('Proxbox: Show Guests');
+    await workbench.runCommand('Proxbox: Search Everything…');
+    await workbench.choose(/Show Guests/, 'show guests');
     const frame = await workbench.webviewFrame('Guests');
     await frame.getByRole('searchbox').click();
     await workbench.page.keyboard.press('ArrowDown');

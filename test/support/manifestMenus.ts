@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { type CommandContributions, declaredCommands } from '../../src/ui/host/declaredCommands.ts';
 
 /** Evaluates the menus in package.json as the editor does. */
 
@@ -12,11 +13,12 @@ interface MenuEntry {
   readonly group?: string;
 }
 
-const { commands, menus } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
-  .contributes as {
-  commands: readonly { readonly command: string }[];
-  menus: Readonly<Record<string, readonly MenuEntry[]>>;
-};
+const contributes = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'))
+  .contributes as CommandContributions & { readonly menus: Readonly<Record<string, readonly MenuEntry[]>> };
+const { commands, menus } = contributes;
+
+/** The commands of the editor. */
+export const manifestCommands = declaredCommands(contributes);
 
 /** A key, optionally compared with a regular expression, a value or the list in another key. */
 const termPattern = /([\w.]+)(?: (=~|==|!=|not in) (\/.*?\/i?(?=$|[ )])|'?[\w.-]+'?))?/g;

@@ -44,3 +44,9 @@ export function singleNodeOf(model: FleetModel): ClusterEntry | undefined {
     ? only
     : undefined;
 }
+
+/** Whether the fleet is one standalone node that is monitored as a whole. */
+export function isSingleHost(model: FleetModel): boolean {
+  const entry = singleNodeOf(model);
+  return entry !== undefined && monitorsNodes(entry);
+}

@@ -12,6 +12,7 @@ import { isDraftKey } from '../../ui/flows/planRegistry.ts';
 import { openingLine, readText } from '../../ui/flows/readText.ts';
 import { notifyOfRollingEvent } from '../../ui/flows/rolling/rollingNotifications.ts';
 import { openForm } from '../../ui/forms/openForm.ts';
+import { declaredCommands } from '../../ui/host/declaredCommands.ts';
 import type { Host } from '../../ui/host/host.ts';
 import type { RollingEvent } from '../../ui/rolling/rollingEvents.ts';
 import type { ChangesFeature } from '../changes/changesFeature.ts';
@@ -158,6 +159,7 @@ function createHost(
     editText: (key, load) => notes.open(key, load),
     copy: async (text) => vscode.env.clipboard.writeText(text),
     openExternal: async (url) => void (await vscode.env.openExternal(vscode.Uri.parse(url, true))),
+    commands: declaredCommands(vscode.extensions.getExtension(services.extensionId)?.packageJSON.contributes),
     runCommand: async (...args) => void (await vscode.commands.executeCommand(...args)),
     settings: {
       protection: getProtection,

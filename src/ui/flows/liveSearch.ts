@@ -105,7 +105,9 @@ export class LiveSearch implements Disposable {
         (clusterId, vmid) => this.#details.backupSummaries.get(clusterId)?.value?.get(vmid),
       );
     const steps =
-      this.#options.queryPrefix === '' ? searchWithActions(this.#model, query, search) : search(query);
+      this.#options.queryPrefix === ''
+        ? searchWithActions(this.#model, query, search, this.#options.commands)
+        : search(query);
     this.#runner.start(steps, (result) => onResult({ ...result, hint: this.#addresses.hint ?? result.hint }));
   }
 

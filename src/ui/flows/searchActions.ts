@@ -1,4 +1,5 @@
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
+import type { SearchCommand } from '../host/prompts.ts';
 import { pickerRejection } from '../operations/availability.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 import { isUnambiguous, type SearchHit, type SearchSteps } from '../search/search.ts';
@@ -7,11 +8,53 @@ import { parseActionQuery, type SearchAction } from './actionQuery.ts';
 
 type Search = (query: string, rejectionFor?: (id: string) => OperationRejection | null) => SearchSteps;
 
+const minCommandQueryLength = 3;
+
+/** Searches for records, for actions on them, and for commands. The commands come last. */
+export function* searchWithActions(
+  model: FleetModel,
+  text: string,
+  search: Search,
+  commands: readonly SearchCommand[] = [],
+): SearchSteps {
+  const result = yield* searchRecords(model, text, search);
+  const found =
+    text.trim().length < minCommandQueryLength
+      ? []
+      : commands.filter(({ title }) => matchesTitle(title, text));
+  if (found.length === 0) return result;
+  const hits = [...result.hits, ...found.map(toCommandHit)];
+  const total = result.total + found.length;
+  // A mistyped name must not run a command on the open guest.
+  return result.hits.length === 0
+    ? { hits, total, hint: null, needsChoice: true }
+    : { ...result, hits, total };
+}
+
+/** Whether each typed word starts a word of the title. */
+function matchesTitle(title: string, text: string): boolean {
+  const wordsOf = (words: string): string[] => words.toLowerCase().trim().split(/\s+/);
+  const titleWords = wordsOf(title);
+  return wordsOf(text).every((typed) => titleWords.some((word) => word.startsWith(typed)));
+}
+
+function toCommandHit({ id, title }: SearchCommand): SearchHit {
+  return {
+    id,
+    label: title,
+    description: searchMessages.command(),
+    detail: null,
+    isDisabled: false,
+    icon: 'terminal',
+    target: { kind: 'command', command: id },
+  };
+}
+
 /**
  * Searches for a text, and adds the action that it starts with for each record that the rest matches. Records that are
  * named like the action stay first, so that "backup server" opens `backup-server` and does not back it up.
  */
-export function* searchWithActions(model: FleetModel, text: string, search: Search): SearchSteps {
+function* searchRecords(model: FleetModel, text: string, search: Search): SearchSteps {
   const plain = yield* search(text);
   const query = parseActionQuery(text);
   if (query === null || (query.target === '' && plain.total > 0)) return plain;

@@ -11,6 +11,7 @@ import type { FormRequest } from '../forms/formRequest.ts';
 import type { PageController } from '../pages/pageController.ts';
 import type { SearchHit } from '../search/search.ts';
 import type { SshDestination } from '../ssh/sshDestination.ts';
+import type { DeclaredCommand } from './declaredCommands.ts';
 import type { PageType } from './pageTypes.ts';
 import type { Buttons, InputOptions, PickItem, PickOptions, SearchOptions } from './prompts.ts';
 import type { TextSource } from './textSource.ts';
@@ -83,6 +84,8 @@ export interface Host {
   copy(text: string): Promise<void>;
   openExternal(url: string): Promise<void>;
 
+  /** The commands that this host offers in its lists and menus. */
+  readonly commands: readonly DeclaredCommand[];
   /** Runs a command of the command table or of the host. The host shows the command's errors. */
   runCommand(id: CommandId, argument?: unknown, selection?: unknown): Promise<void>;
   /** Continues a connection with the key that `issue` returns. The current key may stop working meanwhile. */

@@ -1,3 +1,4 @@
+import type { CommandId } from '../../contract/commandIds.ts';
 import type { OperationRejection } from '../operations/operationChecks.ts';
 
 /** The data of the prompts that a host shows. All texts are untrusted, and a host must not render markup in them. */
@@ -29,6 +30,13 @@ export interface SearchOptions {
   readonly queryPrefix: string;
   /** Returns why a record cannot be picked, or `null`. */
   readonly rejectionFor: (id: string) => OperationRejection | null;
+  /** The commands that a search without filters finds by their title. */
+  readonly commands?: readonly SearchCommand[];
+}
+
+export interface SearchCommand {
+  readonly id: CommandId;
+  readonly title: string;
 }
 
 export interface InputOptions {

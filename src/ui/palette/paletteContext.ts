@@ -1,6 +1,12 @@
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
-import { isClustered, offersCreation, showsOnlyGuests, usesHa } from '../../domain/summary/fleetShape.ts';
+import {
+  isClustered,
+  isSingleHost,
+  offersCreation,
+  showsOnlyGuests,
+  usesHa,
+} from '../../domain/summary/fleetShape.ts';
 import { isInMaintenance } from '../../ha/prediction/maintenanceState.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';
 import { listsApprovals } from '../changes/listsApprovals.ts';
@@ -70,6 +76,7 @@ export function paletteContext(model: FleetModel, nowMs: number): Readonly<Recor
     ),
     creation: entries.length === 0 || entries.some(offersCreation),
     severalClusters: entries.length > 1,
+    singleHost: isSingleHost(model),
     node: !showsOnlyGuests(entries),
     aggregator: model.connections.some(({ kind }) => kind === 'aggregator'),
     silence: suppressionRows(model, null, nowMs).length > 0,

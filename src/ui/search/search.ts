@@ -38,7 +38,8 @@ export interface SearchHit {
   /** Whether the hit is listed but cannot be selected. */
   readonly isDisabled: boolean;
   readonly icon: string | null;
-  readonly state: StateView;
+  /** Absent for a command. */
+  readonly state?: StateView;
   readonly target: RowTarget<CommandId>;
   /** `exact` if the query is the record's name, VMID or address; `partial` if it is a substring of the name. */
   readonly nameMatch?: NameMatch | undefined;

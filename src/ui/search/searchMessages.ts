@@ -11,6 +11,7 @@ export const searchMessages = defineMessages('search', {
   onlyName: 'Type only the action and the name. The next step asks for the other details.',
   addName: 'Add the name of a guest, node or storage to run this action.',
   action: '{action}: {subject}',
+  command: 'Command',
   console: 'Open Console',
   ssh: 'SSH',
   upload: 'Upload Image',

@@ -43,7 +43,7 @@ export interface TreeRow {
 /** The page or command that a row opens. */
 export type RowTarget<Command extends string = string> =
   | { readonly kind: 'guest'; readonly guestId: string }
-  | { readonly kind: 'command'; readonly command: Command; readonly argument: string };
+  | { readonly kind: 'command'; readonly command: Command; readonly argument?: string };
 
 /** A row's tooltip as Markdown, with all untrusted text escaped. */
 export interface RowTooltip {

@@ -100,7 +100,7 @@ export function openSurfaces(cluster: WatchedCluster) {
         const tones = {
           page: page.state.tone,
           tree: tree.row(tree.rowOf(id))?.tone,
-          search: hits.find((hit) => hit.id === id)?.state.tone,
+          search: hits.find((hit) => hit.id === id)?.state?.tone,
         };
         for (const [surface, tone] of Object.entries(tones))
           if (tone === undefined || contradictions[state]?.includes(tone))

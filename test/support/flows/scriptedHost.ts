@@ -12,6 +12,7 @@ import type { TextSource } from '../../../src/ui/host/textSource.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { dialogLines } from '../../../src/ui/preview/previewText.ts';
 import type { Review } from '../../../src/ui/preview/review.ts';
+import { manifestCommands } from '../manifestMenus.ts';
 import { searchFleet } from '../searchFleet.ts';
 
 /** A prompt that a flow showed. */
@@ -88,6 +89,7 @@ export function createScriptedHost(
     pickMany,
     input,
     runCommand,
+    commands: manifestCommands,
     pick: async (items, options) => (await pickMany(items, options))?.[0],
     async search({ queryPrefix, placeHolder, rejectionFor }) {
       const { hits } = searchFleet(model, queryPrefix, Date.now(), new Map(), rejectionFor);

@@ -9,6 +9,7 @@ import { currentId } from '../commandContext.ts';
 import { commandMessages, pickerMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { chooseTarget } from '../netbox/netboxTarget.ts';
+import { contextKeys, searchCommands } from '../offeredCommands.ts';
 import { pickClusterId } from '../pickCluster.ts';
 import { pickBySearch } from '../pickers.ts';
 
@@ -115,7 +116,12 @@ async function showOverview(context: FlowContext): Promise<void> {
 
 /** Searches all clusters and opens the page of the selected object, or runs the action that the user typed. */
 export async function searchEverything(context: FlowContext): Promise<void> {
-  const hit = await pickBySearch(context, '', commandMessages.searchPlaceholder());
+  const hit = await context.host.search({
+    queryPrefix: '',
+    placeHolder: commandMessages.searchPlaceholder(),
+    rejectionFor: () => null,
+    commands: searchCommands(context.host.commands, contextKeys(context)),
+  });
   if (hit === undefined) return;
   if (hit.target.kind === 'guest') await context.host.runCommand('proxbox.guest.open', hit.target.guestId);
   else

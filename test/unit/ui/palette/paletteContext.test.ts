@@ -78,22 +78,6 @@ describe('the Command Palette', () => {
     );
   });
 
-  it('lists about 60 commands for one node, and none about clusters or HA', () => {
-    const records = {
-      clusters: [buildCluster('prod', { mode: 'standalone' })],
-      resources: [],
-      rules: [],
-      groups: [],
-    };
-    const commands = palette(records, {
-      'proxbox.has.realConnection': true,
-      'proxbox.has.aggregator': false,
-    });
-
-    assert.ok(commands.length <= 64, commands.join());
-    assert.doesNotMatch(commands.join(), /\.ha\.|HaStatus|migrate|drain|rolling|maintenance/i);
-  });
-
   it('lists the commands for space, backup jobs, disk sizes and notes', () => {
     for (const id of ['storage.freeSpace', 'guest.addToBackupJob', 'guest.resizeDisk', 'guest.editNotes'])
       assert.ok(palette({}).includes(`proxbox.${id}`), id);

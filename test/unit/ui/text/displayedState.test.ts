@@ -94,8 +94,8 @@ function assertListedAsProblem(
     {
       row: tree.row(id)?.tone,
       category: tree.row(categoryId(clusterId, category))?.tone,
-      emptySearch: hitFor('')?.state.tone,
-      problemSearch: hitFor('is:problem')?.state.tone,
+      emptySearch: hitFor('')?.state?.tone,
+      problemSearch: hitFor('is:problem')?.state?.tone,
     },
     { row: tone, category: tone, emptySearch: tone, problemSearch: tone },
   );
