@@ -105,6 +105,7 @@ export const sharedCommandIds = [
   'proxbox.off.nodeLost',
   'proxbox.off.notPermitted',
   'proxbox.guest.open',
+  'proxbox.guest.moreActions',
   'proxbox.guest.explainPlacement',
   'proxbox.guest.rollBack',
   'proxbox.guest.compareSnapshots',

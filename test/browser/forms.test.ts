@@ -100,7 +100,8 @@ describe('the forms of the browser console', () => {
       await page.setViewportSize(devices.desktop.viewport);
       await page.locator('main').getByText(`${colorScheme}-stick`).first().waitFor();
       faults.push(...(await screenFaults(page, `${colorScheme}-after-edit`)));
-      await runFromMenu(page, 'Copy SSH Command');
+      await runFromMenu(page, 'More Actions');
+      await choose(page, 'Copy SSH Command');
       await page.getByText(sshMessages.enterOther()).waitFor();
       faults.push(...(await screenFaults(page, `${colorScheme}-ssh`)));
       assert.deepEqual([config.get('ciuser'), faults], [colorScheme, []]);

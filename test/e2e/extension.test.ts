@@ -125,18 +125,20 @@ describe('the extension in a workbench', function () {
       'Take Snapshot…',
       'Back Up Guest…',
       'Open Guest',
-      'SSH',
+      'Open SSH Terminal',
       'Enable Write Access…',
       'Migrate Guest…',
       'Clone Guest…',
-      'Snapshots',
-      'High Availability',
-      'Manage',
-      'Go To',
-      'Copy',
+      'Set Requested HA State…',
+      'Roll Back to Snapshot…',
+      'Restore Backup…',
+      'Delete Guest…',
+      'Show History',
+      'More Actions…',
     ]);
     await workbench.saveForReview('page-menu');
-    await menu.choose('Go To > Reveal Node');
+    await menu.choose('More Actions…');
+    await workbench.choose(/Reveal Node/, 'Reveal Node');
     const tree = workbench.tree('Clusters');
     await tree.waitForRow('px-01', (node) => node.selected);
   });

@@ -175,14 +175,15 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('opens the page of a guest in Proxmox', async () => {
-    await menu('netbox (CT 251)', 'Go To > Open in Proxmox');
+    await menu('netbox (CT 251)', 'More Actions…');
+    await workbench.choose(/Open in Proxmox/, 'Open in Proxmox');
     const opened = workbench.page.context().waitForEvent('page');
     await answer(/lxc.{1,3}251/, 'Open');
     await (await opened).close();
   });
 
   it('adds a guest to HA', async () => {
-    await menu('netbox (CT 251)', 'High Availability > Add Guest to HA…');
+    await menu('netbox (CT 251)', 'Add Guest to HA…');
     await pick(messagePattern(haCommandMessages.noGroup));
     const { label } = consequenceMessages.cannotFailOver.finding({ guest: '', failed: '', reason: '' });
     await answer(inOrder(label), operations.add_to_ha.title);

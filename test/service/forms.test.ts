@@ -18,8 +18,8 @@ describe('forms', () => {
   let service: IntentService;
   let flows: FlowHarness;
   before(async () => {
-    service = await startIntentService({ clusters: ['lab', 'prod'] });
-    await enableWrites(service, ['lab', 'prod']);
+    service = await startIntentService({ clusters: ['lab', 'prod', 'edge'] });
+    await enableWrites(service, ['lab', 'prod', 'edge']);
     flows = await openFlows(service, 'proxmox');
   });
   beforeEach(() => flows.context.host.drafts.save({}));
@@ -81,6 +81,12 @@ describe('forms', () => {
         [guest.pool, world('prod').store.resources.get(`vm:${guest.vmid}`)?.state],
         [pool, 'stopped'],
       );
+    });
+
+    it('offer HA only in a cluster', async () => {
+      const offersHa = async (target: string) =>
+        (await open('guest.createVm', target)).field('ha') !== undefined;
+      assert.deepEqual([await offersHa(cluster), await offersHa('cluster:main.edge')], [true, false]);
     });
 
     it('warn that HA cannot recover a guest on local storage', async () => {

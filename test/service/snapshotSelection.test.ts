@@ -88,6 +88,16 @@ describe('the snapshots of a selection', () => {
     assert.deepEqual([await namesOf(110), await namesOf(111), (await namesOf(103))?.length], [[], [], 2]);
   });
 
+  it('are all affected by an action from More Actions', async () => {
+    const selection = [id(110), id(111)];
+    const [actions] = await flows.run('guest.moreActions', selection, 'Delete Snapshot', 'Pre-Patch', 'yes');
+    assert.match(
+      actions?.text ?? '',
+      messagePattern(operationCommandMessages.guestWithSelection, { count: 1 }),
+    );
+    assert.deepEqual([await namesOf(110), await namesOf(111)], [[], []]);
+  });
+
   it('name every guest that an action skips', async () => {
     await flows.run('guest.shutdown', [id(110), id(105), id(901)], null);
     assert.match(flows.shown.notifications.join(), /VM 105\).*VM 901\)/);

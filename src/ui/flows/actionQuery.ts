@@ -3,6 +3,7 @@ import { isGuestOperation } from '../../contract/operate/guest/guestOperations.t
 import { actsOn, type OperationName, operationNames, operations } from '../../contract/operate/operations.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { editMessages } from '../drafts/editMessages.ts';
+import type { SearchCommand } from '../host/prompts.ts';
 import type { OperationCommand } from '../operations/availability.ts';
 import { isHaOperation } from '../operations/operationChecks.ts';
 import type { ProxmoxPage } from '../proxmoxUrl.ts';
@@ -96,14 +97,25 @@ const maxActionWords = 6;
 /** Makes "Shut Down" and `shutdown` equal. A hyphen is kept, because it belongs to a name such as `start-service`. */
 const normalize = (text: string): string => text.toLowerCase().replace(/[ _…]/g, '');
 
+/** Returns a guest's commands as actions. One that the search already knows keeps its check of availability. */
+function guestActions(commands: readonly SearchCommand[]): SearchAction[] {
+  return commands
+    .filter(({ needsGuest }) => needsGuest)
+    .map(({ id, title }) => ({
+      ...searchActions.find(({ command, page }) => command === id && page === undefined),
+      ...action(title.replace('…', ''), id, 'guest'),
+    }));
+}
+
 /** Returns the actions with the longest name that starts the text, or `null` if there are none. */
-export function parseActionQuery(text: string): ActionQuery | null {
+export function parseActionQuery(text: string, commands: readonly SearchCommand[] = []): ActionQuery | null {
   const words = text.trim().split(/\s+/);
   for (let count = Math.min(words.length, maxActionWords); count > 0; count -= 1) {
     const typed = normalize(words.slice(0, count).join(''));
-    const actions = searchActions.filter(({ title, aliases }) =>
-      [title, ...aliases].some((name) => normalize(name) === typed),
-    );
+    const isTyped = ({ title, aliases }: SearchAction): boolean =>
+      [title, ...aliases].some((name) => normalize(name) === typed);
+    const known = searchActions.filter(isTyped);
+    const actions = known.length > 0 ? known : guestActions(commands).filter(isTyped);
     if (actions.length > 0) return { actions, target: words.slice(count).join(' ') };
   }
   return null;

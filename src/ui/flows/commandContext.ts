@@ -1,6 +1,6 @@
 import { parseFormPageKey } from '../forms/formRequest.ts';
 import { menuFlags } from '../host/menus/menuConditions.ts';
-import { type MenuEntry, pageMenu } from '../host/menus/pageMenu.ts';
+import { commandsOf, moreActionsOf, pageMenu } from '../host/menus/pageMenu.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
 import { knownRecordId } from './commandArguments.ts';
 import type { Flow, FlowContext } from './flowContext.ts';
@@ -68,7 +68,9 @@ function defaultArgument(context: FlowContext, command: string): string | undefi
     hasNode: isGuest,
     isSimulated: false,
   };
-  const offers = (entry: MenuEntry): boolean =>
-    'command' in entry ? entry.command === command : entry.entries.some(offers);
-  return pageMenu(row, menuFlags).some(offers) ? id : undefined;
+  const offered = [
+    ...commandsOf(pageMenu(row, menuFlags)),
+    ...moreActionsOf(row, menuFlags).flatMap(({ commands }) => commands),
+  ];
+  return offered.includes(command) ? id : undefined;
 }

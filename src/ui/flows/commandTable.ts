@@ -42,6 +42,7 @@ import { openRollingUpdate, startRollingUpdate } from './rolling/openRollingUpda
 import { chooseStorageToFree } from './row/chooseStorageToFree.ts';
 import { compareSnapshots } from './row/compareSnapshots.ts';
 import { type CopyFormat, copyClusterSummary, copyRows } from './row/copyRow.ts';
+import { showMoreActions } from './row/moreActions.ts';
 import { manageInProxmox, openInNetBox, openInProxmox } from './row/openExternally.ts';
 import { changeSshDestination, copySshCommand, openRemoteWindow, openSshSession } from './ssh/sshCommands.ts';
 import { uploadImage } from './uploads/uploadImage.ts';
@@ -149,6 +150,7 @@ export const commandTable: Readonly<Record<SharedCommandId, Flow>> = withCurrent
   'proxbox.off.notPermitted': explainUnavailable,
 
   'proxbox.guest.open': openGuest,
+  'proxbox.guest.moreActions': showMoreActions,
   'proxbox.guest.explainPlacement': onGuest(
     pickerMessages.selectGuestToExplain(),
     (context, id) => showGuest(context, id, 'ha'),

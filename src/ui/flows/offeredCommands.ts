@@ -1,4 +1,5 @@
 import type { DeclaredCommand } from '../host/declaredCommands.ts';
+import { moreGuestActions } from '../host/menus/rowMenus.ts';
 import type { SearchCommand } from '../host/prompts.ts';
 import { changesContext, paletteContext } from '../palette/paletteContext.ts';
 import type { FlowContext } from './flowContext.ts';
@@ -27,9 +28,18 @@ export function listedCommands(commands: readonly DeclaredCommand[], keys: Conte
   return commands.filter(({ when }) => when === '' || when.split(' && ').every(isTrue));
 }
 
-/** Returns the commands that the search finds, including those that the palette omits for one host. */
+/** Returns the commands that the search finds: those of the palette of any fleet, and a guest's More Actions. */
 export function searchCommands(commands: readonly DeclaredCommand[], keys: ContextKeys): SearchCommand[] {
-  return listedCommands(commands, { ...keys, 'proxbox.has.singleHost': false }).filter(
-    ({ id }) => id !== 'proxbox.view.search',
-  );
+  const guestActions = moreGuestActions
+    .flatMap(({ items }) => items)
+    .filter(({ when }) => when.every((flag) => keys[flag]))
+    .map(({ id }) => `proxbox.${id}`);
+  return [
+    ...listedCommands(commands, { ...keys, 'proxbox.has.singleHost': false }).filter(
+      ({ id }) => id !== 'proxbox.view.search',
+    ),
+    ...commands
+      .filter(({ id }) => guestActions.includes(id))
+      .map((command) => ({ ...command, needsGuest: true })),
+  ];
 }

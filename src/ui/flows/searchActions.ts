@@ -17,11 +17,11 @@ export function* searchWithActions(
   search: Search,
   commands: readonly SearchCommand[] = [],
 ): SearchSteps {
-  const result = yield* searchRecords(model, text, search);
+  const result = yield* searchRecords(model, text, search, commands);
   const found =
     text.trim().length < minCommandQueryLength
       ? []
-      : commands.filter(({ title }) => matchesTitle(title, text));
+      : commands.filter(({ title, needsGuest }) => !needsGuest && matchesTitle(title, text));
   if (found.length === 0) return result;
   const hits = [...result.hits, ...found.map(toCommandHit)];
   const total = result.total + found.length;
@@ -54,9 +54,14 @@ function toCommandHit({ id, title }: SearchCommand): SearchHit {
  * Searches for a text, and adds the action that it starts with for each record that the rest matches. Records that are
  * named like the action stay first, so that "backup server" opens `backup-server` and does not back it up.
  */
-function* searchRecords(model: FleetModel, text: string, search: Search): SearchSteps {
+function* searchRecords(
+  model: FleetModel,
+  text: string,
+  search: Search,
+  commands: readonly SearchCommand[],
+): SearchSteps {
   const plain = yield* search(text);
-  const query = parseActionQuery(text);
+  const query = parseActionQuery(text, commands);
   if (query === null || (query.target === '' && plain.total > 0)) return plain;
   // Without a name, Enter would act on whichever record is listed first.
   if (query.target === '') return { ...plain, hint: searchMessages.addName() };

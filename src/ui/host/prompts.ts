@@ -37,6 +37,8 @@ export interface SearchOptions {
 export interface SearchCommand {
   readonly id: CommandId;
   readonly title: string;
+  /** Whether the title must be followed by the name of a guest. */
+  readonly needsGuest?: boolean;
 }
 
 export interface InputOptions {

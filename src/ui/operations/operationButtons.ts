@@ -48,8 +48,9 @@ export function haStackButtons(model: FleetModel, { id, record }: ClusterEntry):
   const isArmed = fencing.state === 'armed' || fencing.state === 'standby';
   const canArm = fencing.state !== 'unsupported' && fencing.state !== 'unknown';
   const operations = [
-    ...(canArm ? ([isArmed ? 'disarm_ha' : 'arm_ha'] as const) : []),
+    ...(canArm && !isArmed ? (['arm_ha'] as const) : []),
     placementModel === 'groups' ? ('create_ha_group' as const) : ('create_ha_rule' as const),
+    ...(isArmed ? (['disarm_ha'] as const) : []),
   ];
   return operations.map((operation) => checkedButton(model, operation, id));
 }

@@ -5,7 +5,7 @@ import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
 import { declarationOf, guestOperationNames } from '../../../src/contract/operate/guest/guestOperations.ts';
 import { operations } from '../../../src/contract/operate/operations.ts';
 import type { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
-import { type MenuEntry, pageMenu } from '../../../src/ui/host/menus/pageMenu.ts';
+import { commandsOf, moreActionsOf, pageMenu } from '../../../src/ui/host/menus/pageMenu.ts';
 import { hiddenGuestMenuTags, menuTags } from '../../../src/ui/operations/hiddenOperations.ts';
 import { createFleetTree } from '../../../src/ui/tree/fleetTree.ts';
 import type { TreeRow } from '../../../src/ui/tree/treeRow.ts';
@@ -34,7 +34,7 @@ const guestCommands = new Set<string>(
 /** Returns the guest operations that a row's menu offers, in the order of their declaration. */
 function offered(records: Partial<FleetRecords>, rowId: string): string {
   const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } });
-  const commands = menuCommands('view/item/context', treeContext(createFleetTree(model, clock).row(rowId)));
+  const commands = reachable(model, createFleetTree(model, clock).row(rowId));
   return [...guestCommands]
     .filter((command) => commands.includes(command))
     .map((command) => command.replace('proxbox.guest.', ''))
@@ -42,6 +42,17 @@ function offered(records: Partial<FleetRecords>, rowId: string): string {
 }
 
 const always = { 'proxbox.supportsChanges': true, isWorkspaceTrusted: true };
+
+/** Returns the commands in the menu of a tree row, and in its More Actions. */
+function reachable(model: FleetModel, row: TreeRow | undefined): string[] {
+  const commands = menuCommands('view/item/context', treeContext(row));
+  if (row === undefined || !commands.includes('proxbox.guest.moreActions')) return commands;
+  const context = JSON.parse(
+    rowContext(row.id, { hasGuest: true, hasNode: true, menuTags: menuTags(model, row.id) }),
+  );
+  const groups = moreActionsOf(context, ['proxbox.supportsChanges', 'isWorkspaceTrusted']);
+  return [...commands, ...groups.flatMap((group) => group.commands)];
+}
 
 function treeContext(row: TreeRow | undefined): WhenContext {
   return { ...always, view: 'proxbox.clusters', viewItem: row?.contextValue ?? assert.fail() };
@@ -59,8 +70,6 @@ describe('generated commands and menus', () => {
 
   it('offer the same commands as the menus that another host evaluates', () => {
     const { model } = openModel({ demo: buildFleet('prod') });
-    const commandsOf = (entries: readonly MenuEntry[]): string[] =>
-      entries.flatMap((entry) => ('command' in entry ? entry.command : commandsOf(entry.entries)));
     const { ids } = model.index('cluster:demo.prod');
     for (const id of [
       'cluster:demo.prod',
@@ -90,13 +99,54 @@ describe('generated commands and menus', () => {
     const guests = ['guest:demo.prod/103', 'ha:demo.prod/vm:101'];
     for (const id of ['cluster:demo.prod', 'node:demo.prod/pve1', 'rule:demo.prod/db-apart', ...guests]) {
       const inTree = treeContext(tree.row(id));
-      assert.ok(menuEntries('view/item/context', inTree).length <= (guests.includes(id) ? 18 : 12), id);
+      assert.ok(menuEntries('view/item/context', inTree).length <= (guests.includes(id) ? 20 : 12), id);
       // A page does not know whether a node is in maintenance, and only a page can reveal a row in the tree.
       const onPage = menuCommands('webview/context', pageContext(model, id)).filter(
         (command) => !/revealInTree|leaveMaintenance/.test(command),
       );
       assert.deepEqual(onPage, menuCommands('view/item/context', inTree), id);
     }
+  });
+});
+
+describe("a guest's menu", () => {
+  function open(records: Partial<FleetRecords>, id: string) {
+    const { model, clock } = openModel({ demo: { ...buildFleet('prod'), ...records } }, { kind: 'proxmox' });
+    const row = createFleetTree(model, clock).row(id);
+    return {
+      all: reachable(model, row),
+      menus: [
+        menuCommands('view/item/context', treeContext(row)),
+        menuCommands('webview/context', pageContext(model, id)),
+      ],
+      entries: menuEntries('view/item/context', treeContext(row)).map(({ command }) => command),
+    };
+  }
+  const guests = [buildGuest(150, { status: 'running', haManaged: 'notManaged' })];
+
+  it('has at most 20 commands, also with a remedy', () => {
+    const locked = {
+      guests: [buildGuest(150, { lock: 'backup', haManaged: 'managed' })],
+      resources: [buildResource(150)],
+    };
+    for (const { menus } of [open({ guests }, 'guest:demo.prod/150'), open(locked, 'ha:demo.prod/vm:150')])
+      for (const commands of menus) assert.ok(commands.length <= 20, commands.join());
+  });
+
+  it('has the daily actions at its top level', () => {
+    const { entries } = open({ guests }, 'guest:demo.prod/150');
+    const daily =
+      'shutdown reboot snapshot backup migrate clone rollBack restoreBackup delete editHardware editNotes';
+    const others = ['row.openConsole', 'row.manageInProxmox', 'cluster.timeline'];
+    for (const id of [...daily.split(' ').map((name) => `guest.${name}`), ...others])
+      assert.ok(entries.includes(`proxbox.${id}`), id);
+  });
+
+  it('offers nothing that needs a cluster on a standalone node', () => {
+    const clusters = [buildCluster('prod', { mode: 'standalone' })];
+    const { all } = open({ clusters, guests, resources: [] }, 'guest:demo.prod/150');
+    assert.ok(all.includes('proxbox.guest.rename'));
+    assert.doesNotMatch(all.join(), /\.ha\.|HaStatus|placement|migrate|replicat/i);
   });
 });
 
@@ -130,7 +180,7 @@ describe('a row menu omits operations that do not apply', () => {
     const fleet = { ...buildFleet('prod'), guests: [buildGuest(150)], resources: [buildResource(150)] };
     const { model, clock } = openModel({ demo: fleet });
     const row = createFleetTree(model, clock).row('ha:demo.prod/vm:150');
-    const commands = menuCommands('view/item/context', treeContext(row));
+    const commands = reachable(model, row);
     for (const command of ['restoreBackup', 'testRestore'])
       assert.ok(commands.includes(`proxbox.guest.${command}`), command);
   });

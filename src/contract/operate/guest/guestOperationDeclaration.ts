@@ -56,7 +56,7 @@ export interface GuestOperationDeclaration<
   readonly commandTitle?: string;
   readonly icon: string;
   readonly command: OperationCommandId;
-  /** Position in a guest's context menu or one of its submenus. `null` if the operation is not in the menu. */
+  /** Position in a guest's context menu or in its More Actions. `null` if the operation is in neither. */
   readonly menu: `${'daily' | 'top' | 'snapshots' | 'manage'}@${number}` | null;
 
   /** Returns the initial values of the form. */

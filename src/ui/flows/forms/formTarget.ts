@@ -2,6 +2,7 @@ import { compareNatural, plainText } from '../../../base/text.ts';
 import { noPool } from '../../../contract/operate/guest/setPool.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
+import { isClustered } from '../../../domain/summary/fleetShape.ts';
 import type { MembershipChoices } from '../../drafts/sharedFields.ts';
 import type { Form } from '../../forms/form.ts';
 import { checkPrivileges } from '../../operations/operationChecks.ts';
@@ -60,7 +61,7 @@ export async function readMembershipChoices({
     // Such a token usually has no privileges outside its pool.
     defaultPool: entry.record.onlyMyGuests ? (guest?.pool ?? names[0]) : undefined,
     haGroups:
-      checkPrivileges('add_to_ha', entry.record) === null
+      isClustered(entry) && checkPrivileges('add_to_ha', entry.record) === null
         ? [...ids.group].flatMap((id) => model.group(id)?.name ?? [])
         : null,
   };

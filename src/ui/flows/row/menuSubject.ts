@@ -5,8 +5,11 @@ import type { FlowContext } from '../flowContext.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 
 /** Names what the menu of a row acts on: its record, or the selection that the row belongs to. */
-export function menuSubject({ model, selections }: FlowContext, id: string): string {
-  const selected = selections.active();
+export function menuSubject(
+  { model, selections }: FlowContext,
+  id: string,
+  selected = selections.active(),
+): string {
   const guest = model.guest(id);
   const resource = model.resource(id);
   const storage = model.storage(id);

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../../base/text.ts';
 import type { MenuFlag, PageCondition } from './menuConditions.ts';
-import { rowMenu, submenus } from './rowMenus.ts';
+import { moreGuestActions, rowMenu, submenus } from './rowMenus.ts';
 
 /** Evaluates the context menus for a host that draws them itself. VS Code evaluates the generated manifest instead. */
 
@@ -34,6 +34,21 @@ export function pageMenu(row: MenuRow, flags: readonly MenuFlag[], items = rowMe
       const entries = pageMenu(row, flags, submenu.items);
       return entries.length === 0 ? [] : [{ section, label: submenu.label, entries }];
     });
+}
+
+/** Returns the commands of a row's More Actions in display order, without empty groups. */
+export function moreActionsOf(
+  row: MenuRow,
+  flags: readonly MenuFlag[],
+): { label: string; commands: string[] }[] {
+  return moreGuestActions
+    .map(({ label, items }) => ({ label, commands: commandsOf(pageMenu(row, flags, items)) }))
+    .filter(({ commands }) => commands.length > 0);
+}
+
+/** Returns the commands of a menu and its submenus. */
+export function commandsOf(entries: readonly MenuEntry[]): string[] {
+  return entries.flatMap((entry) => ('command' in entry ? entry.command : commandsOf(entry.entries)));
 }
 
 function matches(

@@ -36,10 +36,11 @@ const item = (id: string, group: string, selection: Rows, ...when: readonly Menu
 
 const writes = 'proxbox.supportsChanges';
 const trusted = 'isWorkspaceTrusted';
-const anyRecord = rows('cluster|node|group|rule|guest|ha|storage');
-const linkableKinds = 'cluster|node|guest|ha';
+const otherRecords = rows('cluster|node|group|rule|storage');
+const linkableKinds = 'cluster|node';
+const guestOrResource = rows('guest|ha');
 const notTemplate = guests(without('template'), 'snapshot');
-const sshTarget = rows('node|guest|ha', without('template'), 'snapshot');
+const sshGuest = rows('guest|ha', without('template'), 'snapshot');
 /** On a read-only cluster, the entry that enables write access takes the place of the edits. */
 const editable = guests(without('reason_writesOff'), 'reason_writesOff');
 const clustered = (kinds: string): Required<Rows> => rows(kinds, without('standalone'), 'standalone');
@@ -63,7 +64,10 @@ function guestOperations(menu: string, section = '3_operate'): MenuItem[] {
   });
 }
 
-/** The top-level entries. The editor hides a submenu that has no items for the row. */
+/**
+ * The top-level entries. The editor hides a submenu that has no items for the row. A guest has no submenus: its daily
+ * actions are here, and the others in {@link moreGuestActions}.
+ */
 export const rowMenu: readonly MenuItem[] = [
   item('row.openConsole', '0_daily@1', notTemplate),
   ...guestOperations('daily', '0_daily'),
@@ -73,7 +77,8 @@ export const rowMenu: readonly MenuItem[] = [
   item('guest.open', '1_open@1', guests()),
   item('connection.test', '1_open@1', inTree(rows('connection'))),
   item('row.openConsole', '1_open@2', rows('node')),
-  item('menu.ssh', '1_open@2', sshTarget),
+  item('menu.ssh', '1_open@2', rows('node')),
+  item('row.openSsh', '1_open@2', sshGuest),
   item('cluster.openHaStatus', '1_open@2', clustered('cluster')),
   item('cluster.whatIf', '1_open@3', monitored('cluster|node|storage')),
   item('guest.export', '8_export', rows('cluster')),
@@ -92,16 +97,16 @@ export const rowMenu: readonly MenuItem[] = [
   item('menu.power', '3_operate@1', rows('node')),
   ...guestOperations('top'),
   item('menu.maintenance', '3_operate@3', clustered('node')),
-  item('menu.snapshots', '3_operate@3', notTemplate),
-  item('menu.ha', '3_operate@4', rows('cluster|guest|ha|rule|group', without('template')), writes),
+  item('ha.add', '3_operate@3', rows('guest', without('managed|template|add_to_ha'), 'add_to_ha'), writes),
+  item('ha.setState', '3_operate@3', managed, writes),
+  item('menu.ha', '3_operate@4', rows('cluster|rule|group'), writes),
   item('storage.upload', '3_operate@4', rows('storage'), trusted, writes),
   item('guest.restoreBackup', '3_operate@5', rows('storage'), trusted, writes),
   item('storage.freeSpace', '3_operate@4', rows('storage'), trusted, writes),
   item('guest.editHardware', '1_open@3', editable, trusted, writes),
   item('guest.editNotes', '1_open@4', editable, trusted, writes),
-  item('menu.edit', '3_operate@5', editable, trusted, writes),
   item('menu.create', '3_operate@5', withStorage('cluster|node'), trusted, writes),
-  item('menu.manage', '3_operate@6', rows('cluster|guest|ha')),
+  item('menu.manage', '3_operate@6', rows('cluster')),
   item('menu.alarms', '3_operate@7', rows('cluster|node|storage')),
   item('menu.demo', '3_operate@8', inTree(rows('cluster|node|connection', having('demo')))),
   item('connection.edit', '3_operate@1', inTree(rows('connection'))),
@@ -109,8 +114,15 @@ export const rowMenu: readonly MenuItem[] = [
   item('connection.reviewCertificate', '3_operate@3', inTree(rows('connection'))),
   item('connection.remove', '4_remove', inTree(rows('connection'))),
 
-  item('menu.goTo', '9_other@1', anyRecord),
-  item('menu.copy', '9_other@2', anyRecord),
+  item('guest.rollBack', '4_replace@1', notTemplate, trusted, writes),
+  item('guest.restoreBackup', '4_replace@2', withStorage('guest|ha'), trusted, writes),
+  item('guest.delete', '4_replace@3', guests(), trusted, writes),
+
+  item('menu.goTo', '9_other@1', otherRecords),
+  item('menu.copy', '9_other@2', otherRecords),
+  item('cluster.timeline', '9_other@1', guestOrResource),
+  item('row.manageInProxmox', '9_other@2', real(guestOrResource)),
+  item('guest.moreActions', '9_other@3', guestOrResource),
 ];
 
 /** The submenus by name. */
@@ -128,7 +140,7 @@ export const submenus: Readonly<
   ssh: {
     label: menuMessages.ssh(),
     items: ['openSsh', 'openRemoteWindow', 'copySshCommand', 'changeSshDestination'].map((name, index) =>
-      item(`row.${name}`, `1_ssh@${index + 1}`, sshTarget),
+      item(`row.${name}`, `1_ssh@${index + 1}`, rows('node')),
     ),
   },
   maintenance: {
@@ -148,35 +160,13 @@ export const submenus: Readonly<
       ),
     ],
   },
-  snapshots: {
-    label: menuMessages.snapshots(),
-    items: [
-      ...guestOperations('snapshots'),
-      item('guest.compareSnapshots', '3_operate@2', notTemplate),
-      item('guest.rollBack', '3_operate@3', notTemplate, trusted, writes),
-    ],
-  },
   ha: {
     label: menuMessages.ha(),
     items: [
-      item('ha.recover', '1_recover', {
-        tree: rows('ha', having('error')).tree,
-        page: rows('guest|ha', '', 'recover').page,
-      }),
-      item('ha.add', '2_state@1', rows('guest', without('managed|template|add_to_ha'), 'add_to_ha')),
-      item('ha.setState', '2_state@2', managed),
-      item('ha.change', '2_state@3', managed),
-
-      item('ha.remove', '4_remove', managed),
-      item('ha.arm', '5_stack@1', rows('cluster', without('arm_ha'), 'arm_ha')),
-      item('ha.disarm', '5_stack@2', rows('cluster', without('disarm_ha'), 'disarm_ha')),
+      item('ha.arm', '5_arm', rows('cluster', without('arm_ha'), 'arm_ha')),
       item('ha.changeRule', '6_rules@1', rows('rule')),
       item('ha.deleteRule', '6_rules@2', rows('rule')),
-      item(
-        'ha.createRule',
-        '6_rules@3',
-        rows('cluster|rule|ha', without('create_ha_rule'), 'create_ha_rule'),
-      ),
+      item('ha.createRule', '6_rules@3', rows('cluster|rule', without('create_ha_rule'), 'create_ha_rule')),
       item('ha.changeGroup', '6_rules@4', rows('group')),
       item('ha.deleteGroup', '6_rules@5', rows('group')),
       item(
@@ -184,16 +174,7 @@ export const submenus: Readonly<
         '6_rules@6',
         rows('cluster|group', without('create_ha_group'), 'create_ha_group'),
       ),
-    ],
-  },
-  edit: {
-    label: menuMessages.edit(),
-    items: [
-      item('guest.editTags', '1_options@1', guests()),
-      item('guest.rename', '1_options@3', guests()),
-      item('guest.editStartAtBoot', '1_options@4', notTemplate),
-      item('guest.resizeDisk', '2_hardware', notTemplate),
-      item('guest.export', '3_document@2', guests()),
+      item('ha.disarm', '7_disarm', rows('cluster', without('disarm_ha'), 'disarm_ha')),
     ],
   },
   create: {
@@ -209,12 +190,8 @@ export const submenus: Readonly<
   manage: {
     label: menuMessages.manage(),
     items: [
-      ...guestOperations('manage'),
-      item('guest.restoreBackup', '3_operate@1', withStorage('cluster|guest|ha'), trusted, writes),
+      item('guest.restoreBackup', '3_operate@1', withStorage('cluster'), trusted, writes),
       item('cluster.recoverGuests', '3_operate@2', withStorage('cluster'), trusted, writes),
-      item('guest.testRestore', '3_operate@2', guests(without('noCreation'), 'noCreation'), trusted, writes),
-      item('alarm.silence', '4_alarms', guests()),
-      item('guest.delete', '5_delete', guests(), trusted, writes),
       item('rollingUpdate.start', '2_update', clustered('cluster'), writes),
       item('cluster.setProtection', '3_operate@1', rows('cluster')),
       item(
@@ -252,16 +229,11 @@ export const submenus: Readonly<
 
       item('cluster.failedTasks', '1_pages@3', rows('cluster|node')),
       item('cluster.capacity', '1_pages@4', monitored('cluster|storage')),
-      item('cluster.openHaStatus', '1_pages@5', rows('group|rule|ha')),
+      item('cluster.openHaStatus', '1_pages@5', rows('group|rule')),
       item('showBackups', '1_pages@4', monitored('cluster')),
 
       item('showUpdates', '1_pages@5', monitored('cluster|node')),
-      item('guest.explainPlacement', '1_pages@6', managed),
-      item('row.revealInTree', '2_tree@1', onPages(anyRecord)),
-      item('row.revealNode', '2_tree@2', {
-        ...guests(),
-        page: { ...rows('guest|ha').page, needsNode: true },
-      }),
+      item('row.revealInTree', '2_tree@1', onPages(otherRecords)),
       item('row.openInProxmox', '3_external@1', real(rows(linkableKinds))),
       item('row.manageInProxmox', '3_external@2', real(rows(linkableKinds))),
       item('row.openInNetBox', '3_external@3', rows(linkableKinds), 'proxbox.hasNetBox'),
@@ -270,11 +242,69 @@ export const submenus: Readonly<
   copy: {
     label: menuMessages.copy(),
     items: [
-      item('row.copyId', '1_copy@1', anyRecord),
-      item('row.copyName', '1_copy@2', anyRecord),
-      item('row.copyMarkdown', '1_copy@3', anyRecord),
-      item('row.copyJson', '1_copy@4', anyRecord),
+      item('row.copyId', '1_copy@1', otherRecords),
+      item('row.copyName', '1_copy@2', otherRecords),
+      item('row.copyMarkdown', '1_copy@3', otherRecords),
+      item('row.copyJson', '1_copy@4', otherRecords),
       item('cluster.copySummary', '1_copy@5', rows('cluster')),
     ],
   },
 };
+
+/** The list that a guest's More Actions opens. Only the conditions for pages apply, also to a row of the tree. */
+export const moreGuestActions: readonly { readonly label: string; readonly items: readonly MenuItem[] }[] = [
+  {
+    label: menuMessages.manage(),
+    items: [
+      item('alarm.silence', '1_alarms', guests()),
+      item('guest.testRestore', '2_test', guests(without('noCreation'), 'noCreation'), trusted, writes),
+      ...guestOperations('manage'),
+    ],
+  },
+  {
+    label: menuMessages.snapshots(),
+    items: [item('guest.compareSnapshots', '1_compare', notTemplate), ...guestOperations('snapshots')],
+  },
+  {
+    label: menuMessages.edit(),
+    items: [
+      item('guest.editTags', '1_options@1', editable, trusted, writes),
+      item('guest.rename', '1_options@2', editable, trusted, writes),
+      item('guest.editStartAtBoot', '1_options@3', notTemplate, trusted, writes),
+      item('guest.resizeDisk', '2_hardware', notTemplate, trusted, writes),
+      item('guest.export', '3_document', guests(), trusted, writes),
+    ],
+  },
+  {
+    label: menuMessages.ha(),
+    items: [
+      item('ha.recover', '1_recover', rows('guest|ha', '', 'recover'), writes),
+      item('ha.change', '2_state@1', managed, writes),
+      item('ha.remove', '2_state@2', managed, writes),
+      item('ha.createRule', '3_rules', rows('ha', '', 'create_ha_rule'), writes),
+      item('guest.explainPlacement', '4_pages@1', managed),
+      item('cluster.openHaStatus', '4_pages@2', rows('ha')),
+    ],
+  },
+  {
+    label: menuMessages.ssh(),
+    items: ['openRemoteWindow', 'copySshCommand', 'changeSshDestination'].map((name, index) =>
+      item(`row.${name}`, `1_ssh@${index + 1}`, sshGuest),
+    ),
+  },
+  {
+    label: menuMessages.goTo(),
+    items: [
+      item('row.revealInTree', '1_tree@1', guestOrResource),
+      item('row.revealNode', '1_tree@2', { page: { ...guestOrResource.page, needsNode: true } }),
+      item('row.openInProxmox', '2_external@1', real(guestOrResource)),
+      item('row.openInNetBox', '2_external@2', guestOrResource, 'proxbox.hasNetBox'),
+    ],
+  },
+  {
+    label: menuMessages.copy(),
+    items: ['Id', 'Name', 'Markdown', 'Json'].map((format, index) =>
+      item(`row.copy${format}`, `1_copy@${index + 1}`, guestOrResource),
+    ),
+  },
+];

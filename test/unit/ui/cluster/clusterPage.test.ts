@@ -199,7 +199,7 @@ describe('the cluster page', () => {
     assert.equal(buttons.length + menus.length, 4);
     assert.deepEqual(
       menus[1]?.groups.flat().map(({ action }) => action.kind === 'operate' && action.operation),
-      ['disarm_ha', 'create_ha_rule'],
+      ['create_ha_rule', 'disarm_ha'],
     );
     await input('capacity');
     await input('createVm');

@@ -154,7 +154,7 @@ describe('the buttons of a guest', () => {
     assert.deepEqual(ha(snapshot({ writes_enabled: false })), disabled(readOnly, 'add_to_ha'));
     const [model] = setUp({}, {}, snapshot({ writes_enabled: false }));
     const stack = haStackButtons(model, model.entryOf(guestId) ?? assert.fail());
-    assert.deepEqual(describeButtons(stack).slice(-1), disabled(readOnly, 'create_ha_rule'));
+    assert.deepEqual(describeButtons(stack).slice(0, 1), disabled(readOnly, 'create_ha_rule'));
   });
 
   it('ignore a read-only cluster for an administrator, but not a lock', () => {

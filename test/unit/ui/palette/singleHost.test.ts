@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { LiveSearch, type SearchItem } from '../../../../src/ui/flows/liveSearch.ts';
 import { searchCommands } from '../../../../src/ui/flows/offeredCommands.ts';
+import { moreGuestActions } from '../../../../src/ui/host/menus/rowMenus.ts';
 import { paletteContext } from '../../../../src/ui/palette/paletteContext.ts';
 import { buildCluster, buildFleet, buildGuest, builtAtMs } from '../../../support/fleetBuilders.ts';
 import { commandsInPalette, manifestCommands } from '../../../support/manifestMenus.ts';
@@ -74,6 +75,19 @@ describe('the commands for one host', () => {
     assert.ok(all.length > commandsInPalette(keys).length);
     // Only the editor knows whether the demo runs.
     assert.deepEqual(missing, ['proxbox.view.search', 'proxbox.demo.start']);
+  });
+
+  it("include a guest's More Actions, which the search finds by their title and the guest's name", () => {
+    const { search } = openHost();
+    const ids = moreGuestActions.flatMap(({ items }) => items.map(({ id }) => `proxbox.${id}`));
+    const missing = manifestCommands
+      .filter(({ id }) => ids.includes(id))
+      .filter(
+        ({ id, title }) => !search(`${title} backup-server`).found.includes(`${id} guest:demo.prod/150`),
+      )
+      .map(({ id }) => id);
+    // The title of Resize Disk finds the operation of the same name. This host has no NetBox.
+    assert.deepEqual(missing, ['proxbox.guest.resizeDisk', 'proxbox.row.openInNetBox']);
   });
 
   it('follow the records in the search, and are never preselected', () => {
