@@ -92,7 +92,7 @@ export function mountNavigation(
       sidebar,
     );
     const tabs = pages
-      .filter(({ address }) => bottomTabs.includes(address.type))
+      .filter(({ address }) => pages.length <= bottomTabs.length || bottomTabs.includes(address.type))
       .map((link) =>
         link.address.type === 'proxbox.guests'
           ? { ...link, address: { ...link.address, pageKey: phoneGuestsKey } }
@@ -118,12 +118,14 @@ function pageLinks(context: FlowContext, current: PageAddress | null): Link[] {
     count: alarms.length,
     countTone: alarms.some(({ tone }) => tone === 'fail') ? 'fail' : 'warn',
   } as const;
-  return navigationDestinations(context).map(({ type, label, count }) => ({
+  const destinations = navigationDestinations(context);
+  const alarmsPage = destinations.find(({ type }) => type === 'proxbox.alarms')?.type ?? 'proxbox.overview';
+  return destinations.map(({ type, label, count }) => ({
     address: defaultAddress(type),
     label,
     symbol: icon(icons[type] ?? 'file'),
     isCurrent: type === current?.type,
-    ...(type === 'proxbox.alarms' ? alarmCount : { count }),
+    ...(type === alarmsPage ? alarmCount : { count }),
   }));
 }
 

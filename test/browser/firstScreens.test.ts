@@ -9,6 +9,7 @@ import { defaultClusterSpecs } from '../../src/simulator/world/defaultWorld.ts';
 import { generateClusterSpecs } from '../../src/simulator/world/generatedClusters.ts';
 import { rightsMessages } from '../../src/ui/access/rightsMessages.ts';
 import { commonMessages } from '../../src/ui/text/commonMessages.ts';
+import { updateMessages } from '../../src/ui/updates/updateMessages.ts';
 import {
   type IntentService,
   type IntentServiceOptions,
@@ -54,6 +55,9 @@ describe('the first screen', () => {
     await page.locator('#attention tbody tr').first().waitFor();
     const box = await page.locator('tr[data-index="17"]').boundingBox();
     const text = await page.locator('main').innerText();
+    const links = await page.locator('.sidebar a:not(.nav-heading ~ a)').all();
+    const addresses = await Promise.all(links.map((link) => link.getAttribute('href')));
+    assert.equal(addresses.length, 4, addresses.join());
     await assertUsable(page, 'one-node');
     assert.ok(box !== null && box.y + box.height <= 900, `The 18th guest is at ${box?.y} px.`);
     assert.match(text, /local-zfs/);
@@ -70,6 +74,20 @@ describe('the first screen', () => {
     await assertUsable(page, 'watch-only');
     await offer.click();
     await page.getByRole('dialog').getByText('VM.Backup').first().waitFor();
+  });
+
+  it('of one node leads to its updates, and keeps the addresses of the pages that it replaces', async () => {
+    const page = await open([homeNodeSpec()]);
+    await page.locator('.head-actions').getByRole('button', { name: updateMessages.title() }).click();
+    await page.waitForURL(/\/ui\/updates/);
+    for (const [address, content] of [
+      ['guests', 'tr[data-id$="/200"]'],
+      ['alarms', '.row-actions'],
+    ] as const) {
+      await page.goto(`${service.urls[0]}/ui/${address}`);
+      await page.locator(content).first().waitFor();
+      assert.equal(new URL(page.url()).pathname, `/ui/${address}`);
+    }
   });
 
   it('of thirty clusters starts with the one in trouble, also in the sidebar', async () => {

@@ -1,7 +1,7 @@
 import type { CommandId } from '../../contract/commandIds.ts';
 import { navigationInput } from '../../contract/navigationInputs.ts';
 import type { PageHead } from '../../contract/page.ts';
-import { showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
+import { isSingleHost, showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';
 import { listsApprovals } from '../changes/listsApprovals.ts';
@@ -23,6 +23,9 @@ const destinations: readonly (readonly [type: PageType, label: string, command?:
 
 const pagesAboutNodes: readonly PageType[] = ['proxbox.backups', 'proxbox.capacity', 'proxbox.updates'];
 
+/** The Overview of one host lists its alarms and guests, and has a button for its updates. */
+const pagesInOverview: readonly PageType[] = ['proxbox.alarms', 'proxbox.guests', 'proxbox.updates'];
+
 /** A page about the whole fleet. `count` is the number of things on it that wait for the user. */
 export interface Destination {
   readonly type: PageType;
@@ -39,6 +42,7 @@ export function navigationDestinations({ model, poller }: FlowContext): Destinat
   return destinations
     .filter(([, , command]) => command !== undefined || hasRequests)
     .filter(([type]) => hasNodes || !pagesAboutNodes.includes(type))
+    .filter(([type]) => !isSingleHost(model) || !pagesInOverview.includes(type))
     .map(([type, label]) => ({ type, label, count: type === 'proxbox.approvalList' ? count : 0 }));
 }
 

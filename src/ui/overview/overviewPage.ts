@@ -40,6 +40,7 @@ const commands: ReadonlyMap<string, CommandId> = new Map<string, CommandId>([
   ['addConnection', 'proxbox.connection.add'],
   ['createVm', 'proxbox.guest.createVm'],
   ['createContainer', 'proxbox.guest.createContainer'],
+  ['updates', 'proxbox.showUpdates'],
   ['startDemo', 'proxbox.demo.start'],
 ]);
 

@@ -9,9 +9,11 @@ import { nameText } from '../../domain/text/labels.ts';
 import { createMenus, healthState } from '../cluster/clusterHeader.ts';
 import { loadTiles } from '../cluster/clusterTiles.ts';
 import { menuTags } from '../operations/hiddenOperations.ts';
+import { pageButton } from '../pages/blocks.ts';
 import { readOnlyState } from '../pages/readOnlyState.ts';
 import { usageBar } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';
+import { updateMessages } from '../updates/updateMessages.ts';
 import type { ClusterRow } from './clusterRow.ts';
 import { backupTile, guestsTile } from './fleetTotals.ts';
 import { overviewMessages } from './overviewMessages.ts';
@@ -44,6 +46,7 @@ export function singleNodeHeader(
       : [
           { label: overviewMessages.shell(), action: { kind: 'console', id } },
           { label: overviewMessages.nodeDetails(), action: { kind: 'open', id } },
+          pageButton('updates', updateMessages.title()),
         ],
     menus: createMenus(entry),
     record: id,
