@@ -18,27 +18,20 @@ import { webviewMessages } from './webviewMessages.ts';
 
 /** Renders the frame that all pages share: breadcrumb, title with state, and actions. */
 export function renderTitleBar(head: PageHead): TemplateResult {
-  const {
-    breadcrumb = [],
-    title,
-    subtitle,
-    state,
-    choices = [],
-    navigation = [],
-    filter,
-    buttons,
-    menus = [],
-  } = head;
+  const { title, subtitle, state, choices = [], navigation = [], filter, buttons, menus = [] } = head;
   const badges = head.banners.flatMap(({ badge, summary, reason }): Span[] =>
     badge === undefined ? [] : [{ badge, tone: 'busy', hint: joinSentences(summary, reason) }],
   );
   const dropdowns = renderDropdowns(head);
+  // A breadcrumb that only leads to a main page would repeat the navigation.
+  const hasBreadcrumb =
+    head.breadcrumb?.some(({ label }) => !navigation.some((link) => link.label === label)) === true;
   // Dropdowns share the title's line only if the actions still fit.
-  const dropdownPosition = breadcrumb.length > 0 ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
+  const dropdownPosition = hasBreadcrumb ? 'above' : dropdowns.length > 2 ? 'below' : 'beside';
   // Keyed from the end, so that an open More menu keeps its entries when a menu appears before it.
   const keyedMenus = repeat(menus, (_menu, index) => menus.length - index, renderMenu);
   return html`<header class="page-head">
-    ${breadcrumb.length > 0 && navigation.length === 0 ? html`<div class="head-row">${renderBreadcrumb(head)}</div>` : nothing}
+    ${hasBreadcrumb ? html`<div class="head-row">${renderBreadcrumb(head)}</div>` : nothing}
     <h1>${title}</h1>
     ${subtitle === '' ? nothing : html`<span class="subtitle">${subtitle}</span>`}
     <span class="head-state">${renderLine(state)}${renderLine(badges)}</span>
@@ -75,12 +68,9 @@ function renderBreadcrumb(head: PageHead): TemplateResult {
   return html`<nav class="breadcrumb" aria-label=${webviewMessages.breadcrumb()}><ol>${links}<li aria-current="page">${head.title}</li></ol></nav>${renderDropdowns(head)}`;
 }
 
-/**
- * Renders the links to the main pages as one tab stop. The arrow keys move the focus. A breadcrumb takes their place
- * and moves them into a menu, because an object's tabs have the same names.
- */
+/** Renders the links to the main pages as one tab stop. The arrow keys move the focus. */
 export function renderNavigation(head: PageHead): TemplateResult | typeof nothing {
-  const { navigation = [], breadcrumb = [], editorTab } = head;
+  const { navigation = [], editorTab } = head;
   if (navigation.length === 0) return nothing;
   const handleKey = (event: KeyboardEvent): void =>
     moveFocus(
@@ -90,15 +80,12 @@ export function renderNavigation(head: PageHead): TemplateResult | typeof nothin
       'ArrowRight',
     );
   const control = (value: string) => () => sendAction({ kind: 'input', name: editorTabInput, value });
-  const tabIndex = breadcrumb.length > 0 ? 0 : -1;
   const back =
     editorTab &&
-    html`<button type="button" class="tab-control" tabindex=${tabIndex} ?disabled=${!editorTab.canGoBack} @click=${control('back')}><span class="codicon codicon-arrow-left" aria-hidden="true"></span>${webviewMessages.back()}</button>`;
+    html`<button type="button" class="tab-control" tabindex="-1" ?disabled=${!editorTab.canGoBack} @click=${control('back')}><span class="codicon codicon-arrow-left" aria-hidden="true"></span>${webviewMessages.back()}</button>`;
   const keep =
     editorTab &&
-    html`<button type="button" class="tab-control" tabindex=${tabIndex} aria-pressed=${editorTab.isKept} title=${webviewMessages.keepOpenHint()} @click=${control(editorTab.isKept ? 'reuse' : 'keep')}><span class="codicon codicon-${editorTab.isKept ? 'pinned' : 'pin'}" aria-hidden="true"></span>${webviewMessages.keepOpen()}</button>`;
-  if (breadcrumb.length > 0)
-    return html`<div class="page-nav">${back}${renderBreadcrumb(head)}${renderMenu({ label: webviewMessages.goTo(), groups: [navigation] })}${keep}</div>`;
+    html`<button type="button" class="tab-control" tabindex="-1" aria-pressed=${editorTab.isKept} title=${webviewMessages.keepOpenHint()} @click=${control(editorTab.isKept ? 'reuse' : 'keep')}><span class="codicon codicon-${editorTab.isKept ? 'pinned' : 'pin'}" aria-hidden="true"></span>${webviewMessages.keepOpen()}</button>`;
   return html`<nav class="page-nav" aria-label=${webviewMessages.navigation()} @keydown=${handleKey}>${back}${navigation.map(
     ({ label, action, isCurrent }, index) =>
       html`<button type="button" aria-current=${isCurrent ? 'page' : 'false'} tabindex=${index === 0 ? 0 : -1} @click=${() => sendAction(action)}>${label}</button>`,

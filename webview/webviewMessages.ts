@@ -50,7 +50,6 @@ export const webviewMessages = defineMessages('webview', {
   selectRow: 'Select {row}',
   gridKeys: 'Press Space to select a row, Enter to open it, and the question mark to list all keys.',
   back: 'Back',
-  goTo: 'Go To',
   keepOpen: 'Keep Open',
   keepOpenHint: 'Keeps this page, and opens the next one in a new tab. Ctrl+click on a link does the same.',
 });

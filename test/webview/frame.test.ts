@@ -106,9 +106,9 @@ describe('the page frame and the dashboard blocks', () => {
     assert.equal(await shown.page.getByRole('menu').count(), 0);
   });
 
-  it('have the main pages in a menu next to a breadcrumb', async () => {
-    await shown.page.locator('.page-nav [aria-haspopup]').click();
-    await shown.page.getByRole('menuitem', { name: 'Backups' }).click();
+  it('have the main pages above a breadcrumb', async () => {
+    await shown.page.locator('.page-head .breadcrumb').waitFor();
+    await shown.page.locator('.page-nav').getByRole('button', { name: 'Backups' }).click();
     assert.deepEqual(await lastSent(), { type: 'action', action: input('Backups') });
   });
 
