@@ -138,6 +138,21 @@ describe('daily work on one host', function () {
     await focusedTable.waitFor();
   });
 
+  it('keeps the arrow keys in the tree after a click has opened a page', async () => {
+    const focused = tree().pane.locator('.monaco-list:focus .monaco-list-row.focused');
+    for (const name of ['pihole', 'gitea']) {
+      const title = await rowOf(name);
+      await tree().open(title, title);
+      const frame = await workbench.webviewFrame(
+        await workbench.page.locator('.tab.active .label-name').innerText(),
+      );
+      await frame.locator('h1', { hasText: name }).waitFor();
+      await workbench.page.keyboard.press('ArrowUp');
+      await focused.filter({ hasNotText: title }).waitFor();
+    }
+    await workbench.saveForReview('daily-tree-focus');
+  });
+
   it("asks for the guest while another guest's terminal is in use", async () => {
     const row = tree().row(await rowOf('gitea'));
     await row.hover();

@@ -16,6 +16,7 @@ import { notesScheme } from '../documentSchemes.ts';
 import type { NotesEditor } from '../host/notesEditor.ts';
 import type { Services } from '../services.ts';
 import type { FleetTreeView } from '../trees/fleetTreeView.ts';
+import { treeClick } from '../trees/treeClick.ts';
 import type { CommandHandler } from './commandRegistry.ts';
 import { addConnection } from './connection/addConnection.ts';
 import { editBackupServers } from './connection/editBackupServers.ts';
@@ -57,9 +58,18 @@ export function editorCommands(
   treeView: FleetTreeView,
   notes: NotesEditor,
 ): ReadonlyMap<string, CommandHandler> {
+  const fromTree: FlowContext = {
+    ...context,
+    host: {
+      ...context.host,
+      openPage: (type, pageKey, options) =>
+        context.host.openPage(type, pageKey, { ...options, preserveFocus: true }),
+    },
+  };
   const shared = Object.entries(commandTable).map(([id, flow]): [string, CommandHandler] => [
     id,
-    (argument, selection) => flow(context, argument, selection),
+    (argument, selection) =>
+      selection === treeClick ? flow(fromTree, argument, undefined) : flow(context, argument, selection),
   ]);
   const groupings = Object.entries(groupingCommands).flatMap(([grouping, ids]) =>
     ids.map((id): [string, CommandHandler] => [

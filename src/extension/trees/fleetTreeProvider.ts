@@ -4,6 +4,7 @@ import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { FleetTree, RowTarget, TreeRow } from '../../ui/tree/treeRow.ts';
 import { iconColor } from '../themeTones.ts';
 import { rowUri } from './rowDecorations.ts';
+import { treeClick } from './treeClick.ts';
 
 /** The tree data provider of the Clusters view. */
 
@@ -99,9 +100,9 @@ function openCommand(target: RowTarget): vscode.Command {
       return {
         command: 'proxbox.guest.open',
         title: hostMessages.openGuest(),
-        arguments: [target.guestId],
+        arguments: [target.guestId, treeClick],
       };
     case 'command':
-      return { command: target.command, title: hostMessages.open(), arguments: [target.argument] };
+      return { command: target.command, title: hostMessages.open(), arguments: [target.argument, treeClick] };
   }
 }

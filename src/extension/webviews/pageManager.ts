@@ -46,13 +46,21 @@ export class PageManager implements Disposable {
    *
    * @param pageKey identifies what the page shows.
    * @param options.shouldOpenBeside opens the page next to the active editor, which keeps the focus.
+   * @param options.preserveFocus leaves the focus where it is, if the page opens in the active editor group.
    */
-  async open(type: PageType, pageKey: string, { shouldOpenBeside = false } = {}): Promise<PageController> {
+  async open(
+    type: PageType,
+    pageKey: string,
+    { shouldOpenBeside = false, preserveFocus = false } = {},
+  ): Promise<PageController> {
+    // Another group becomes active only with the focus. Until then, commands would apply to the active group's guest.
+    const keepsFocus = ({ panel }: PagePanel): boolean =>
+      preserveFocus && panel.viewColumn === vscode.window.tabGroups.activeTabGroup.viewColumn;
     const { openPage, show } = await this.#load(type, pageKey);
     if (type === 'proxbox.deletion') await this.#closeSideGroup();
     const existing = this.#find(type, pageKey);
     if (existing !== undefined) {
-      existing.panel.reveal(undefined, shouldOpenBeside);
+      existing.panel.reveal(undefined, shouldOpenBeside || keepsFocus(existing));
       const history = historyAfter(existing);
       existing.page.navigateTo?.(pageKey);
       if (existing.page.pageKey !== history.at(-1)?.pageKey) existing.history = history;
@@ -64,7 +72,7 @@ export class PageManager implements Disposable {
     if (replaced !== undefined) {
       replaced.history = historyAfter(replaced);
       replaced.replacePage({ type, page });
-      replaced.panel.reveal();
+      replaced.panel.reveal(undefined, keepsFocus(replaced));
       return page;
     }
     const panel = vscode.window.createWebviewPanel(
@@ -72,7 +80,7 @@ export class PageManager implements Disposable {
       titleOf(page),
       {
         viewColumn: shouldOpenBeside ? vscode.ViewColumn.Beside : vscode.ViewColumn.Active,
-        preserveFocus: shouldOpenBeside,
+        preserveFocus: shouldOpenBeside || preserveFocus,
       },
       // Otherwise, the tab is empty while it reloads after a document or a plan has covered it.
       { retainContextWhenHidden: !holdsDraft(type) },

@@ -108,6 +108,8 @@ export interface Host {
 export interface OpenPageOptions {
   /** Opens the page next to the active one, which keeps the focus. */
   readonly shouldOpenBeside?: boolean;
+  /** Leaves the focus where it is, such as in the tree. */
+  readonly preserveFocus?: boolean;
   /** The key of a visible form or run, which is closed and leaves no entry in the history. */
   readonly replacedPlanKey?: string;
 }
