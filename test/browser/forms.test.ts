@@ -92,6 +92,7 @@ describe('the forms of the browser console', () => {
       await page
         .locator('.form-plan-content:not(.stale)')
         .getByText(`${colorScheme}-stick`)
+        .filter({ visible: true })
         .first()
         .waitFor();
       const faults = await screenFaults(page, `${colorScheme}-cloud-init`);

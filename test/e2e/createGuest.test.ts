@@ -59,7 +59,12 @@ describe('the form of Create VM', function () {
       `${editMessages.hardwareTitle()}: ${formMessages.onCluster({ subject, cluster: 'lab' })}`,
     );
     await frame.locator('[id="field-cloud_init.user"]').fill('edited-user');
-    await frame.locator('.form-plan-content:not(.stale)').getByText('edited-user').first().waitFor();
+    await frame
+      .locator('.form-plan-content:not(.stale)')
+      .getByText('edited-user')
+      .filter({ visible: true })
+      .first()
+      .waitFor();
     await frame.locator('#field-newDevice').scrollIntoViewIfNeeded();
     await workbench.saveForReview('edit-guest-dark');
     await workbench.setTheme('light');

@@ -264,11 +264,11 @@ describe('everyday jobs, started from a row of the tree', function () {
     const maintain = (isOn: boolean) =>
       simulator.world.command('lab', (behavior, nowMs) => behavior.setNodeMaintenance('pve1', isOn, nowMs));
     maintain(true);
-    // HA does not move the guests that it does not manage.
-    const stillRunning = messagePattern(nodeStateMessages.stillRunning, { count: /\d+/ });
-    await clusters().waitForRow('pve1', ({ ariaLabel }) => stillRunning.test(ariaLabel));
+    // An earlier test has added netbox to HA, so HA moves every running guest of the node.
+    const drained = nodeStateMessages.drained();
+    await clusters().waitForRow('pve1', ({ description }) => description === drained);
     maintain(false);
-    await clusters().waitForRow('pve1', ({ ariaLabel }) => !stillRunning.test(ariaLabel));
+    await clusters().waitForRow('pve1', ({ description }) => description !== drained);
   });
 
   it('drains a node after its name is typed, and brings the guests back', async () => {
