@@ -17,14 +17,17 @@ import type { StorageFault, StorageFaults } from './storageFaults.ts';
 type GuestAction = Extract<PageAction, { kind: 'operate' | 'rootCommand' | 'recover' }>;
 
 /**
- * Marks the remedies that a precondition or a failed storage would defeat, and leads with that storage's fix. A remedy
- * for several guests keeps those for which it can work. It uses only the cached records.
+ * Marks the remedies that a precondition or a failed storage would defeat, and leads with the fix of that storage
+ * or of a stale lock. A remedy for several guests keeps those for which it can work. It uses only the cached records.
+ *
+ * @param locks the alarms about stale locks, by the ID of their guest.
  */
 export function withCheckedRemedies(
   source: AlarmSource,
   entry: ClusterEntry,
   alarm: Alarm,
   faults: StorageFaults,
+  locks: ReadonlyMap<string, Alarm>,
 ): Alarm {
   const blockedBy = new Map<Guest, Alarm>();
   let hasOthers = false;
@@ -38,9 +41,10 @@ export function withCheckedRemedies(
     const ids = action.ids.filter((id) => {
       const guest = source.guest(id);
       if (guest === undefined) return true;
-      const cause = findFault(action, guest, faults)?.alarm;
+      const isPossible = meetsPreconditions(entry, action, guest);
+      const cause = findFault(action, guest, faults)?.alarm ?? (isPossible ? undefined : locks.get(id));
       if (cause !== undefined && cause.id !== alarm.id) blockedBy.set(guest, cause);
-      return cause === undefined && meetsPreconditions(entry, action, guest);
+      return cause === undefined && isPossible;
     });
     if (ids.length === action.ids.length) return button;
     hasOthers ||= ids.length > 0;

@@ -18,6 +18,7 @@ interface Context {
   readonly source: AlarmSource;
   readonly entry: ClusterEntry;
   readonly faults: StorageFaults;
+  readonly startOf: (alarm: Alarm) => number;
 }
 
 /**
@@ -33,9 +34,12 @@ export function explainAlarms(
   startOf: (alarm: Alarm) => number,
 ): Alarm[] {
   const alarms = raised.map((alarm) => withServerFix(source, entry, alarm));
-  const context = { source, entry, faults: new StorageFaults(source, entry, alarms) };
+  const context = { source, entry, faults: new StorageFaults(source, entry, alarms), startOf };
+  const locks = new Map(
+    alarms.flatMap((alarm) => (alarm.kind === 'staleLock' ? alarm.guests.map(({ id }) => [id, alarm]) : [])),
+  );
   return alarms.map((alarm) => {
-    const checked = withCheckedRemedies(source, entry, alarm, context.faults);
+    const checked = withCheckedRemedies(source, entry, alarm, context.faults, locks);
     const cause = findCause(context, alarm, alarms);
     return cause === undefined || startOf(cause) > startOf(alarm) + detectionMs
       ? checked
@@ -96,7 +100,11 @@ function hasOwnCause({ evidence }: Alarm): boolean {
   );
 }
 
-function faultBehind({ source, faults }: Context, alarm: Alarm, guest: Guest): StorageFault | undefined {
+function faultBehind(
+  { source, faults, startOf }: Context,
+  alarm: Alarm,
+  guest: Guest,
+): StorageFault | undefined {
   const ofTarget = () => {
     const { storage, jobId } = backupTargetOf({ ...alarm, sinceMs: 0 }) ?? {};
     const job = source.cluster(alarm.clusterId ?? '')?.backups?.jobs?.find(({ id }) => id === jobId);
@@ -112,8 +120,11 @@ function faultBehind({ source, faults }: Context, alarm: Alarm, guest: Guest): S
       return guest.kind === 'qemu' ? ifUnreadable(faults.ofGuest(guest)) : faults.ofGuest(guest);
     case 'guestUnresponsive':
       return ifUnreadable(faults.ofGuest(guest));
-    case 'backupFailed':
-      return ofTarget() ?? ifUnreadable(faults.ofGuest(guest));
+    case 'backupFailed': {
+      // A backup has many other ways to fail, so the guest's own storage must have failed first.
+      const own = ifUnreadable(faults.ofGuest(guest));
+      return ofTarget() ?? (own && startOf(own.alarm) <= startOf(alarm) ? own : undefined);
+    }
     case 'backupMissing':
       return ifUnreadable(ofTarget());
     case 'replicationFailed':

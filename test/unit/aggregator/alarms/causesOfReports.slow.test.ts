@@ -74,6 +74,13 @@ describe('the causes and the first fixes of publicly reported failures', functio
     assert.deepEqual(rows.backupFailed, { cause: 'storageFull', remedies: ['free-space', 'backup 100!'] });
   });
 
+  it('unlocks a guest before its failed backup is repeated', async () => {
+    const { rows } = await play('long-error', ({ guests }) =>
+      Object.assign(guests[100] ?? {}, { lock: 'backup' }),
+    );
+    assert.deepEqual(rows.backupFailed?.remedies, ['pct', 'backup 100!']);
+  });
+
   it('repeats a failed backup first if nothing speaks against it', async () => {
     const { rows } = await play('long-error');
     assert.deepEqual(rows.backupFailed, { cause: undefined, remedies: ['backup 100'] });
