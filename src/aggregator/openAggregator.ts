@@ -113,7 +113,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const copySources: Omit<CopySources, 'ownKey'> = {
     clock,
     listRecovered: async () => store?.recoveries.listGuests() ?? [],
-    listMoves: async (cluster, vmid) => store?.recoveries.listMoves(cluster, vmid) ?? [],
+    listMoves: async (cluster) => store?.recoveries.listMoves(cluster) ?? [],
     apiOf: (cluster) => clusters.intentClusters.find(({ key }) => key === cluster)?.api,
     recordsOf: (cluster) => collector.records(cluster),
     readSaved: (cluster) => backups.sources.inventory.loadLatest(cluster, config.callDeadlineMs),

@@ -282,6 +282,36 @@ describe('recovering guests with their shared disks', function () {
     assert.equal((await start(site)).code, null);
   });
 
+  it('reports a node that rejoins without a reboot while its moved guest runs elsewhere', async () => {
+    const duplicated = () =>
+      site.aggregator.alarms
+        .all()
+        .flatMap(({ kind, guests }) => (kind === 'guestDuplicated' ? guests.map(({ vmid }) => vmid) : []));
+    await open([isolate(2), wait(3 * minuteMs)]);
+    const started = await begin({ only: [105] });
+    moveConfiguration(site.actualState, 105, 'sim-n02');
+    await finishRecovery(site, started);
+    await perform(site, [reconnect(2), wait(3 * minuteMs)]);
+    assert.deepEqual(duplicated(), [105]);
+    await site.start();
+    await site.run(minuteMs);
+    assert.deepEqual(duplicated(), [105]);
+    await perform(site, [powerOff(2), wait(minuteMs), powerOn(2), wait(3 * minuteMs)]);
+    assert.deepEqual(duplicated(), []);
+  });
+
+  it('reports no duplicate for a node that returns with a boot', async () => {
+    await open();
+    const started = await begin();
+    pasteBlock(started);
+    await finishRecovery(site, started);
+    await perform(site, powerOn(2));
+    for (let elapsedMs = 0; elapsedMs < 5 * minuteMs; elapsedMs += 10_000) {
+      await site.run(10_000);
+      assert.ok(site.aggregator.alarms.all().every(({ kind }) => kind !== 'guestDuplicated'));
+    }
+  });
+
   it('restores the HA state if the node boots and rejoins while HA ignores the guest', async () => {
     await open();
     const started = await begin({ only: [102] });

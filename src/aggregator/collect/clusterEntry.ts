@@ -107,6 +107,7 @@ export function createClusterEntry(
   const evidence = options.storedEvidence?.(reader.key) ?? null;
   collector.backups.tracker.reader.stored.source = evidence;
   collector.guests.originals.readRecovered = async () => evidence?.originals?.() ?? [];
+  collector.guests.moved.readMoves = async () => evidence?.moves?.() ?? [];
   const { placementRepository: repository, checkLosses } = options;
   // A token for some guests does not see the tasks that delete them.
   if (checkLosses !== undefined && !reader.onlyMyGuests)

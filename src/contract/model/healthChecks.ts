@@ -67,6 +67,13 @@ export const uncleanRestartSchema = lazyObject(() => ({
 }));
 export type UncleanRestart = z.infer<typeof uncleanRestartSchema>;
 
+/** A guest that was moved with its shared disks. */
+export const movedGuestSchema = lazyObject(() => ({
+  vmid: z.number(),
+  from: z.string().describe('Its former node.'),
+}));
+export type MovedGuest = z.infer<typeof movedGuestSchema>;
+
 /** The recent crashes of a guest that HA has restarted. */
 export const guestCrashSchema = z.object({
   vmid: z.number(),
@@ -178,6 +185,9 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The guests that were recovered elsewhere, and were last read without Start at boot.'),
+  movedGuests: lenientRows(movedGuestSchema)
+    .optional()
+    .describe('The guests that a recovery has moved away from a node that has not booted since.'),
   guestsStayingOff: z
     .array(z.number())
     .optional()

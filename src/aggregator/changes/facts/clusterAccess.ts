@@ -11,7 +11,7 @@ import type { SavedCluster, VanishedGuests } from '../../collect/backups/backupI
 import type { StoredEvidence } from '../../collect/backups/storedEvidence.ts';
 import type { StartMonitor } from '../../collect/startMonitor.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
-import type { RecoveredGuest, RecoveryRecord } from '../../store/repositories/recoveryRepository.ts';
+import type { GuestMove, RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
 
 /** Interfaces for reading and changing a cluster. Used by plans, operations and approval requests. */
 
@@ -65,7 +65,7 @@ export interface CopySources {
   /** Newest first. Rejects if the store fails. */
   listRecovered(): Promise<readonly RecoveredGuest[]>;
   /** Returns the recoveries that have moved a guest with its disks. Rejects if the store fails. */
-  listMoves(cluster: string, vmid: number): Promise<readonly RecoveryRecord[]>;
+  listMoves(cluster: string): Promise<readonly GuestMove[]>;
   apiOf(cluster: string): ClusterApi | undefined;
   recordsOf(cluster: string): FleetRecords | null;
   readSaved(cluster: string): Promise<SavedCluster | null | undefined>;

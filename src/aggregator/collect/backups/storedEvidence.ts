@@ -1,5 +1,9 @@
 import { parseJson } from '../../../base/parseJson.ts';
-import { originalsIn, type RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
+import {
+  type GuestMove,
+  originalsIn,
+  type RecoveredGuest,
+} from '../../store/repositories/recoveryRepository.ts';
 import type { StoredRestoreTest, TestedBackup } from '../../store/repositories/restoreTestRepository.ts';
 import type { Store } from '../../store/store.ts';
 import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../guestConfigs/pendingChanges.ts';
@@ -17,6 +21,8 @@ export type NewVolumes = TrackedSettings['newVolumes'];
 export interface StoredEvidence {
   /** The guests that were recovered elsewhere. */
   originals?(): Promise<RecoveredGuest[]>;
+  /** The guests that were moved away from a lost node. */
+  moves?(): Promise<GuestMove[]>;
   /** The guests that have vanished, and are neither back nor marked as not needed. */
   lostGuests?(): Promise<VanishedGuest[]>;
   readonly ledger?: LedgerStore;
@@ -49,6 +55,7 @@ export function storedEvidenceOf(
 ): StoredEvidence {
   return {
     originals: async () => originalsIn(cluster, await recoveries.listGuests(cluster)),
+    moves: () => recoveries.listMoves(cluster),
     lostGuests: async () =>
       (await loadVanished(backupInventories, cluster)).guests.filter(
         ({ loss }) => loss !== 'closed' && loss !== 'dismissed',

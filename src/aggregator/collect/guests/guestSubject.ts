@@ -1,7 +1,11 @@
 import * as z from 'zod';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
-import { fullFilesystemSchema, guestCrashSchema } from '../../../contract/model/healthChecks.ts';
+import {
+  fullFilesystemSchema,
+  guestCrashSchema,
+  movedGuestSchema,
+} from '../../../contract/model/healthChecks.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import type { BackgroundCheck, CheckInput } from '../checks/check.ts';
 import type { GuestConfigCache } from '../guestConfigs/guestConfigCache.ts';
@@ -19,6 +23,7 @@ import type { FleetGuest, FleetIdentities } from './fleetIdentities.ts';
 import { HangCheck } from './hangCheck.ts';
 import { LockCheck } from './lockCheck.ts';
 import { MissedStartDetector } from './missedStartDetector.ts';
+import { MovedGuestCheck } from './movedGuestCheck.ts';
 import { OriginalCheck } from './originalCheck.ts';
 import { StartCheck } from './startCheck.ts';
 import { StopCauses } from './stopCauses.ts';
@@ -50,6 +55,7 @@ export const savedGuestsSchema = z.object({
   returnedOriginals: vmidsSchema,
   replacedGuests: vmidsSchema,
   originalsStayingOff: vmidsSchema,
+  movedGuests: z.array(movedGuestSchema).catch([]),
   idleCopies: z.array(z.string()).catch([]),
   duplicateGuests: z.array(duplicateGuestSchema).catch([]),
 });
@@ -61,6 +67,7 @@ export class GuestSubject implements Subject<SavedGuests> {
   readonly missedStarts: MissedStartDetector;
   readonly stops: UnexpectedStopDetector;
   readonly originals: OriginalCheck;
+  readonly moved: MovedGuestCheck;
   readonly #context: SubjectContext;
   readonly #starts: StartCheck;
   readonly #stopCauses: StopCauses;
@@ -97,6 +104,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#hangs = new HangCheck(context);
     this.#duplicates = new DuplicateGuestCheck(context, identities);
     this.originals = new OriginalCheck(context, identities);
+    this.moved = new MovedGuestCheck(context);
     // A token for some guests does not see the start tasks that reveal a crash.
     const taskChecks = reader.onlyMyGuests ? [] : [this.#crashes, this.#starts];
     this.checks = [
@@ -106,6 +114,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       this.#hangs,
       this.#duplicates,
       this.originals,
+      this.moved,
     ];
     tasks.onDidFail(({ message }) => this.#locks.recordTasks(message));
     tasks.onDidRead((list) => {
@@ -177,6 +186,7 @@ export class GuestSubject implements Subject<SavedGuests> {
         originalsWithUnknownCopy: this.originals.withUnknownCopy,
       }),
       ...(this.originals.stayingOff.length > 0 && { originalsStayingOff: this.originals.stayingOff }),
+      ...(this.moved.guests.length > 0 && { movedGuests: this.moved.guests }),
       // A key that is limited to this cluster must not learn the name of the other one.
       duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
     };
@@ -201,6 +211,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       returnedOriginals: this.originals.vmids,
       replacedGuests: [...this.originals.replaced],
       originalsStayingOff: this.originals.stayingOff,
+      movedGuests: this.moved.guests,
       idleCopies: [...this.originals.idleCopies],
     };
   }
@@ -216,6 +227,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.originals.vmids = saved.returnedOriginals;
     this.originals.replaced = new Set(saved.replacedGuests);
     this.originals.stayingOff = saved.originalsStayingOff;
+    this.moved.guests = saved.movedGuests;
     this.originals.idleCopies = new Set(saved.idleCopies);
   }
 }

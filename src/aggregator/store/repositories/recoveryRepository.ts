@@ -55,6 +55,14 @@ export interface RecoveryRecord extends z.infer<typeof planSchema> {
   readonly isRunning: boolean;
 }
 
+/** A guest that a recovery has moved with its shared disks. */
+export interface GuestMove {
+  readonly vmid: number;
+  readonly from: string;
+  /** When a person confirmed that node as off. */
+  readonly atMs: number;
+}
+
 /** An original with the copy that a recovery has restored. Either may have been deleted since. */
 export type RecoveredGuest = RecoveryRecord['guests'][number] & {
   readonly recovery: RecoveryRecord;
@@ -103,19 +111,22 @@ export function recoveryRepository(db: Kysely<StoreSchema>) {
         .execute();
     },
 
-    /** Returns the recoveries that have seen a guest's configuration moved away from their lost node, newest first. */
-    async listMoves(cluster: string, vmid: number): Promise<RecoveryRecord[]> {
+    /** Returns the guests whose configurations a recovery has seen moved away from their lost node, newest first. */
+    async listMoves(cluster: string): Promise<GuestMove[]> {
       const steps = await db
         .selectFrom('recoveries as recovery')
         .innerJoin('intent_run_items as step', 'step.run_uuid', 'recovery.run_uuid')
-        .select('recovery.run_uuid')
+        .select(['recovery.run_uuid', 'step.vmid'])
         .where('recovery.source', '=', cluster)
         .where('step.op', '=', 'await_move')
-        .where('step.vmid', '=', vmid)
         .where('step.status', '=', 'skipped')
         .execute();
       if (steps.length === 0) return [];
-      return (await list()).filter(({ runUuid }) => steps.some((step) => step.run_uuid === runUuid));
+      return (await list()).flatMap(({ runUuid, sourceNode: from, createdAtMs: atMs }) =>
+        steps.flatMap(({ run_uuid: uuid, vmid }) =>
+          uuid === runUuid && vmid !== null && from !== null ? { vmid, from, atMs } : [],
+        ),
+      );
     },
 
     /** Returns the guests that were restored from or to a cluster, or any cluster, newest first. */

@@ -98,7 +98,7 @@ export const guestKinds = {
   guestDuplicated: {
     name: 'Duplicate guest',
     description:
-      'A guest runs on two monitored clusters, with the same MAC address on a connected device and, for a VM, the same UUID. Each cluster has the alarm.',
+      'A guest runs on two monitored clusters, with the same MAC address on a connected device and, for a VM, the same UUID. Each cluster has the alarm. It is also raised if a node rejoins without a reboot after a recovery has moved its guests.',
     severities: ['critical'],
     remedy: remedy.step('Decide which copy is outdated, stop it, and turn off its Start at boot.'),
     area: 'guests',

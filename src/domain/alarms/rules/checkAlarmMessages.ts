@@ -40,6 +40,11 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
     'Another monitored cluster runs the same {count:guest|guests} with the MAC {count:address|addresses} {macs}, and has this alarm too. The copies can conflict on the network, and their data diverges.',
   duplicatedNextStep:
     'Stop the outdated copy, turn off its Start at boot, and remove it from HA. If both are meant to run, change the MAC address of one.',
+  mayRunOnFormerNode: 'may also be running on {node}',
+  formerNodeExplanation:
+    'A recovery moved {count:this guest|these guests} away from {node}, which has rejoined without a reboot. Proxmox no longer lists what still runs there. Two copies of a guest destroy its disks.',
+  formerNodeNextStep:
+    'Stop the {count:guest|guests} now, and then reboot {node}. Check the disks, or restore a backup, before you start {count:it|them} again.',
   originalReturned: 'recovered elsewhere and must stay off',
   originalExplanation:
     '{count:This guest was|These guests were} recovered from a backup, but the {count:original is|originals are} running or will start automatically. Two copies conflict on the network, and their data diverges.',

@@ -7,6 +7,7 @@ import { mountMarkName, parseMountMarkName } from '../../../contract/model/alarm
 import type { FailingTask, HealthChecks } from '../../../contract/model/healthChecks.ts';
 import type { ActionButton } from '../../../contract/pageElements.ts';
 import { adviceForError } from '../../states/errorAdvice.ts';
+import { isNotReporting } from '../../states/nodeStates.ts';
 import { nameText } from '../../text/labels.ts';
 import { commandButtons, operationButton, presetButton } from '../../text/operationButtons.ts';
 import { taskName } from '../../text/taskNames.ts';
@@ -31,6 +32,8 @@ import { startServiceButtons } from './startServiceButtons.ts';
 const serviceDelayMs = 150_000;
 /** After a move between clusters, the old status of the source can outlast the start of the target. */
 const duplicateDelayMs = 30_000;
+/** For a minute after a node has returned, Proxmox can still list its uptime from before the outage. */
+const formerNodeDelayMs = 90_000;
 const criticalCrashCount = 3;
 
 /** Returns the alarms for all results of the background checks, such as stale locks and failing tasks. */
@@ -44,6 +47,7 @@ export function checkAlarms(input: AlarmContext): Alarm[] {
     taskAlarms,
     hangAlarms,
     duplicateAlarms,
+    formerNodeAlarms,
     originalAlarms,
     clockAlarms,
     serviceAlarms,
@@ -232,6 +236,31 @@ function duplicateAlarms(input: AlarmContext, { duplicateGuests = [] }: HealthCh
       nextStep: messages.duplicatedNextStep(),
     }),
   ];
+}
+
+/** Reports a node that has rejoined without a boot, although a recovery took it as off and moved its guests. */
+function formerNodeAlarms(input: AlarmContext, { movedGuests = [] }: HealthChecks): Alarm[] {
+  const { source, entry } = input;
+  return [...groupBy(movedGuests, ({ from }) => from)].flatMap(([name, moved]) => {
+    const node = source.node(source.nodeId(entry.id, name));
+    if (node?.online !== true || isNotReporting(node)) return [];
+    const guests = guestsWithVmids(input, [...new Set(moved.map(({ vmid }) => vmid))]).filter(
+      ({ id }) => source.guest(id)?.node !== name,
+    );
+    if (guests.length === 0) return [];
+    const params = { node: nameText(name), count: guests.length };
+    return clusterAlarm(entry, {
+      kind: 'guestDuplicated',
+      id: alarmIdOf('guestDuplicated', entry.id, name),
+      tone: 'fail',
+      icon: 'copy',
+      delayMs: formerNodeDelayMs,
+      ...aboutGuests(guests),
+      condition: messages.mayRunOnFormerNode.message(params),
+      explanation: messages.formerNodeExplanation(params),
+      nextStep: messages.formerNodeNextStep(params),
+    });
+  });
 }
 
 /** A retirement must read both guests. Stopping an original whose copy is down would cause an outage. */

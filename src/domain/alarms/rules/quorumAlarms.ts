@@ -15,8 +15,8 @@ import { type Alarm, type AlarmDetails, type AlarmGuest, clusterAlarm, fieldsFro
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 import { shellNodeOf } from '../diagnosis.ts';
-import { corosyncDiagnosis } from '../kinds/haKinds.ts';
 import { byVmid, resourceNames, vmidOf } from '../guestNames.ts';
+import { corosyncDiagnosis } from '../kinds/haKinds.ts';
 import { expectedGuests } from './expectedGuests.ts';
 import { offlineNodeGuests } from './offlineNodeGuests.ts';
 import { quorumAlarmMessages as messages } from './quorumAlarmMessages.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { corosyncDiagnosis } from '../../../../src/domain/alarms/kinds/haKinds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
+import { corosyncDiagnosis } from '../../../../src/domain/alarms/kinds/haKinds.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { quorumAlarmMessages } from '../../../../src/domain/alarms/rules/quorumAlarmMessages.ts';

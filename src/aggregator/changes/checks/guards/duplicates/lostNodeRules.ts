@@ -41,9 +41,9 @@ export async function guardLostNode(api: ClusterApi, node: string): Promise<Refu
 export async function guardFormerNode(probe: ClusterProbe, vmid: number): Promise<Refusal | null> {
   const { copySources: sources } = probe.api;
   if (sources === undefined) return null;
-  for (const { sourceNode, createdAtMs } of await sources.listMoves(sources.ownKey, vmid)) {
-    const node = sources.recordsOf(sources.ownKey)?.nodes.find(({ name }) => name === sourceNode);
-    if (node === undefined || (node.bootedAtMs ?? 0) > createdAtMs) continue;
+  for (const { vmid: moved, from, atMs } of await sources.listMoves(sources.ownKey)) {
+    const node = sources.recordsOf(sources.ownKey)?.nodes.find(({ name }) => name === from);
+    if (moved !== vmid || node === undefined || (node.bootedAtMs ?? 0) > atMs) continue;
     if (node.online !== true && !isIsolated(node)) continue;
     const guest = (await probe.facts()).guests.get(vmid);
     if (guest?.node == null || guest.node === node.name) continue;
