@@ -36,15 +36,23 @@ export function guestTitle(guest: NamedGuest): string {
   return name === null ? id : `${plainText(name, 60)} (${id})`;
 }
 
+/** Returns whether a guest has this VMID and name. */
+export type GuestTest = (vmid: number, name: string) => boolean;
+
 /** The result of `guestLabel` with a name, which is a DNS name. A backup's log has the guest's type in that place. */
 const labelPattern = /\b((?:VM|CT|VMID) \d+) \((?!qemu\)|lxc\))([A-Za-z0-9][A-Za-z0-9.…-]*)\)/g;
 
 /**
  * Turns each `guestLabel` in a text into a `guestTitle`. Screens show texts from servers of any version, and those keep
  * their released form for scripts.
+ *
+ * @param isGuest for a text that a user may have written, in which the parentheses can hold something else.
  */
-export function withNameFirst(text: string): string {
-  return text.includes(' (') ? text.replace(labelPattern, '$2 ($1)') : text;
+export function withNameFirst(text: string, isGuest: GuestTest = () => true): string {
+  if (!text.includes(' (')) return text;
+  return text.replace(labelPattern, (label, id: string, name: string) =>
+    isGuest(Number(id.split(' ')[1]), name) ? `${name} (${id})` : label,
+  );
 }
 
 /** Like `guestLabel`, for a guest that is known by its HA resource ID, such as `vm:101`. */

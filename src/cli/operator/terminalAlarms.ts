@@ -1,5 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
+import { withNameFirst } from '../../contract/guestName.ts';
 import { type AlarmSeverity, isAtLeast } from '../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import { alarmViewMessages } from '../../ui/alarms/alarmViewMessages.ts';
@@ -35,7 +36,7 @@ export function alarmListLines(
       ...(acknowledgement === null ? [] : [messages.silencedBy({ user: acknowledgement.by })]),
       shortId,
     ];
-    const text = summary.replace(/\.$/, '');
+    const text = withNameFirst(summary).replace(/\.$/, '');
     return `${namesCluster && cluster !== null ? `${cluster}: ` : ''}${text} (${facts.join(', ')})`;
   };
   const leads = new Set(alarms.map((alarm) => causeOf(alarm) ?? alarm));

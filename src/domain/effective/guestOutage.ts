@@ -1,5 +1,8 @@
+import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { alarmKind } from '../alarms/alarmKinds.ts';
+import { vmidOf } from '../alarms/guestNames.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
+import { isNotReporting } from '../states/nodeStates.ts';
 import { downGuests } from './downGuests.ts';
 import { hasLostQuorum, outagesWithoutQuorum } from './quorumLoss.ts';
 
@@ -18,9 +21,8 @@ export function countGuestOutage(model: FleetModel, clusterId: string): GuestOut
   const isCurrent = model.staleReason(clusterId) === null;
   const sections = model.cluster(clusterId)?.sections;
   const uncertain = new Set(outagesWithoutQuorum(model, clusterId).keys());
-  for (const { kind, guests } of isCurrent ? model.alarms.forCluster(clusterId) : [])
-    if (alarmKind(kind).hasGuestsDown === true)
-      for (const { id, isStatusUnknown } of guests) if (isStatusUnknown) uncertain.add(id);
+  for (const alarm of isCurrent ? model.alarms.forCluster(clusterId) : [])
+    for (const { id } of guestsWithUnknownStatus(model, alarm)) uncertain.add(id);
   return {
     down: down.size,
     mayBeDown: [...uncertain].filter((id) => !down.has(id)).length,
@@ -28,4 +30,13 @@ export function countGuestOutage(model: FleetModel, clusterId: string): GuestOut
       (isCurrent || (hasLostQuorum(model, clusterId) && sections?.status.state !== 'failed')) &&
       sections?.resources.state !== 'failed',
   };
+}
+
+function guestsWithUnknownStatus(model: FleetModel, { kind, recordId, guests }: Alarm): AlarmGuest[] {
+  if (alarmKind(kind).hasGuestsDown === true) return guests.filter(({ isStatusUnknown }) => isStatusUnknown);
+  const node = kind === 'nodeUnresponsive' ? model.node(recordId) : undefined;
+  if (!isNotReporting(node)) return [];
+  // Without statistics, a crash raises no alarm of its own.
+  const running = new Set(node?.ownReport?.runningVmids);
+  return guests.filter(({ id }) => !running.has(vmidOf(id)));
 }

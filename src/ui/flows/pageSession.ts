@@ -113,8 +113,14 @@ export class PageSession implements Disposable {
       content.menus &&= content.menus.filter((menu) => !menu.isInNavigation);
     this.#surface.setTitle(withNameFirst(content.tab));
     const message = this.#differ.computeUpdate(this.#page.pageKey, content, nowMs);
-    if (message !== null && this.#isReady) this.#surface.post(withNamesFirst(message));
+    if (message !== null && this.#isReady) this.#surface.post(withNamesFirst(message, this.#isGuest));
   }
+
+  /** A page also shows notes and comments, in which "VM 100 (old)" must stay as it is. */
+  readonly #isGuest = (vmid: number, name: string): boolean => {
+    const { model } = this.#context;
+    return model.clusterIds().some((id) => model.guest(model.guestId(id, vmid))?.name === name);
+  };
 
   async #handleAction(action: PageAction): Promise<void> {
     if (action.kind !== 'input') return runPageAction(this.#context, action);

@@ -26,14 +26,18 @@ export function* searchWithActions(
   const hits = [...result.hits, ...found.map(toCommandHit)];
   const total = result.total + found.length;
   // A mistyped name must not run a command on the open guest.
-  return result.hits.length === 0
-    ? { hits, total, hint: null, needsChoice: true }
-    : { ...result, hits, total };
+  if (result.hits.length === 0) return { hits, total, hint: null, needsChoice: true };
+  // Nor must the title "Start Guest" start a guest whose name contains its second word.
+  const isTitle = found.some(({ title }) => wordsOf(title.replace('…', '')).join() === wordsOf(text).join());
+  return { ...result, hits, total, ...(isTitle && { needsChoice: true }) };
+}
+
+function wordsOf(text: string): string[] {
+  return text.toLowerCase().trim().split(/\s+/);
 }
 
 /** Whether each typed word starts a word of the title. */
 function matchesTitle(title: string, text: string): boolean {
-  const wordsOf = (words: string): string[] => words.toLowerCase().trim().split(/\s+/);
   const titleWords = wordsOf(title);
   return wordsOf(text).every((typed) => titleWords.some((word) => word.startsWith(typed)));
 }

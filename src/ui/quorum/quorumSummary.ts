@@ -235,9 +235,11 @@ function quietLabel({ model, clusters, alarms, demo }: Fleet): Label {
   const rolling = clusters.find(({ entry }) => entry.record.rollingUpdate !== undefined);
   const counted = countedAlarms(alarms);
   const monitored = clusters.filter(({ entry }) => monitorsNodes(entry));
+  const voting = monitored.filter(({ entry }) => isClustered(entry));
   const lead =
     rolling ??
     (monitored.length <= 1 || marginRank(weakest.context) <= 0 ? weakest : undefined) ??
+    (voting.length === 1 ? voting[0] : undefined) ??
     counted
       .flatMap(({ clusterId }) => clusters.filter(({ entry }) => entry.id === clusterId))
       .find(({ entry }) => isClustered(entry));
@@ -246,7 +248,7 @@ function quietLabel({ model, clusters, alarms, demo }: Fleet): Label {
   const isStandalone = entry.record.quorum.state === 'standalone';
   const guests = isStandalone ? clusterStats(model, entry, context).guests : null;
   const running = guests === null ? null : statusBarMessages.guestsRunning({ count: guests.running });
-  const count = monitored.length;
+  const count = (isStandalone ? monitored : voting).length;
   const summary = isStandalone
     ? statusBarMessages.standaloneNodes({ count })
     : `${statusBarMessages.clusterCount({ count })} · ${statusBarMessages.allQuorate()}`;

@@ -16,6 +16,7 @@ import {
   recoveryLines,
   recoverySteps,
 } from '../../operations/recovery.ts';
+import { askWithPreview } from '../askWithPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { readProtection } from '../protection.ts';
 import { type ClusterAccess, checkClusterAccess } from './clusterAccess.ts';
@@ -58,10 +59,14 @@ export async function recoverResources(context: FlowContext, guestIds: readonly 
   const targetLabel = guestsLabel(resourcesInError.map(({ guest }) => guest));
   const task = failed.find((resource) => resource.task !== null)?.task ?? null;
 
-  const choice = await context.host.ask(
-    haCommandMessages.recoverQuestion({ guests: targetLabel }),
-    recoveryLines(failed, model.clockOffsetMs(connection.id)).join('\n'),
+  const choice = await askWithPreview(
+    context.host,
+    {
+      title: haCommandMessages.recoverQuestion({ guests: targetLabel }),
+      remarks: recoveryLines(failed, model.clockOffsetMs(connection.id)),
+    },
     { recover: haCommandMessages.recover(), openLog: task === null ? null : hostMessages.openTaskLog() },
+    ['openLog'],
   );
   if (choice === 'openLog' && task !== null)
     await context.host.runCommand('proxbox.intent.openTaskLog', toTaskReference(clusterId, task.upid));

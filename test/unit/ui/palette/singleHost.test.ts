@@ -7,11 +7,11 @@ import { buildCluster, buildFleet, buildGuest, builtAtMs } from '../../../suppor
 import { commandsInPalette, manifestCommands } from '../../../support/manifestMenus.ts';
 import { openModel } from '../support.ts';
 
-function openHost() {
+function openHost(name = 'backup-server') {
   const records = {
     ...buildFleet('prod'),
     clusters: [buildCluster('prod', { mode: 'standalone', missingPrivileges: ['Sys.Syslog'] })],
-    guests: [buildGuest(150, { name: 'backup-server', haManaged: 'notManaged' })],
+    guests: [buildGuest(150, { name, haManaged: 'notManaged' })],
     resources: [],
     rules: [],
     groups: [],
@@ -88,6 +88,12 @@ describe('the commands for one host', () => {
       .map(({ id }) => id);
     // The title of Resize Disk finds the operation of the same name. This host has no NetBox.
     assert.deepEqual(missing, ['proxbox.guest.resizeDisk', 'proxbox.row.openInNetBox']);
+  });
+
+  it("never preselect a guest whose name contains a word of the command's title", () => {
+    const { search } = openHost('guest-wifi');
+    assert.equal(search('Reboot Guest').entered, undefined);
+    assert.equal(search('reboot guest-w').entered, 'proxbox.guest.reboot guest:demo.prod/150');
   });
 
   it('follow the records in the search, and are never preselected', () => {

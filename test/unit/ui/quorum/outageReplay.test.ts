@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { nodeAlarmMessages } from '../../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { quorumLossMessages } from '../../../../src/domain/effective/displayedStateMessages.ts';
 import { failoverProgress, failoverStages } from '../../../../src/domain/effective/failoverProgress.ts';
+import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
 import { summarizeQuorum } from '../../../../src/ui/quorum/quorumSummary.ts';
 import { statusBarMessages } from '../../../../src/ui/quorum/statusBarMessages.ts';
 import { isRunning } from '../../../support/alarmSimulation/truthChecks.ts';
@@ -82,6 +83,18 @@ describe('a replayed outage', () => {
       ['1', '2', '3'].filter((votes) => !shownVotes.has(votes)),
       [],
     );
+  }).timeout(60_000);
+
+  it('allows for the guests that crash on a node without statistics', async () => {
+    const node = cluster.node(1);
+    const claimed = () => claimedDown(summarizeQuorum(cluster.engine.model, cluster.clock.now()).text);
+    node.isPvestatdStopped = true;
+    await cluster.run(120_000);
+    const crashed = cluster.guestsOn(node.name).filter(({ vmid }) => vmid >= 106);
+    for (const guest of crashed) stopGuest(guest);
+    await cluster.run(120_000);
+    const [least, most] = claimed();
+    assert.ok(crashed.length > 0 && least <= crashed.length && crashed.length <= most, `${claimed()}`);
   }).timeout(60_000);
 
   it('takes each HA guest through the stages of a failover, to the node that was shown beforehand', async () => {

@@ -76,6 +76,12 @@ describe('quorum in the status bar', () => {
     ],
     ['calculated votes', () => summarize(buildFleet()), statusText('pass', votesOf('prod')), 'none'],
     [
+      'a healthy cluster and a standalone host',
+      () => summarize(fleets(['prod'], ['edge', { mode: 'standalone', quorum: { state: 'standalone' } }])),
+      statusText('pass', votesOf('prod')),
+      'none',
+    ],
+    [
       'several healthy clusters',
       () => summarize(fleets(['prod'], ['lab', { quorum: { margin: 2 } }])),
       `$(pass) ${statusBarMessages.clusterCount({ count: 2 })} · ${statusBarMessages.allQuorate()}`,

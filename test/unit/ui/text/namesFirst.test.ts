@@ -25,6 +25,13 @@ describe('the name of a guest on a screen', () => {
       assert.equal(withNameFirst(text), text);
   });
 
+  it('changes no note whose parentheses hold something else than a name', () => {
+    const isGuest = (vmid: number, name: string) => vmid === 101 && name === 'web-1';
+    assert.deepEqual(withNamesFirst([`Clone of VM 100 (old), like ${label}`], isGuest), [
+      `Clone of VM 100 (old), like ${title}`,
+    ]);
+  });
+
   it('comes first in texts, but not in what is edited, sent back or quoted', () => {
     const verbatim = {
       action: { kind: 'input', name: 'notes', value: label },
