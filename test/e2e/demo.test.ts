@@ -99,7 +99,8 @@ describe('the demo in a workbench', function () {
     assert.equal(await page.locator('.editor-group-container').count(), 1);
     await frame.getByRole('button', { name: messagePattern(destroyRequestMessages.command) }).click();
     await workbench.confirmOnPage(messagePattern(destroyRequestMessages.command), 'old-wiki');
-    await frame.getByText(requestPageMessages.lostTitle(), { exact: true }).waitFor();
+    // The editor saves its tabs only while it has the focus, which Chromium drops with the frame of a closed page.
+    await frame.getByText(requestPageMessages.lostTitle(), { exact: true }).click();
 
     await waitUntil(
       'the editor to save its tabs',
