@@ -7,6 +7,7 @@ import { perform, type Step } from '../support/alarmLifecycle/scenario.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../support/alarmLifecycle/siteOptions.ts';
 import {
+  crash,
   isolate,
   minuteMs,
   nodeOf,
@@ -293,6 +294,9 @@ describe('recovering guests with their shared disks', function () {
     await finishRecovery(site, started);
     await perform(site, [reconnect(2), wait(3 * minuteMs)]);
     assert.deepEqual(duplicated(), [105]);
+    await perform(site, [crash(105), wait(2 * minuteMs)]);
+    const { remedies = [] } = site.aggregator.alarms.all().find(({ kind }) => kind === 'guestStopped') ?? {};
+    assert.notEqual(remedies.find(({ verb }) => verb === 'start')?.advice, undefined);
     await site.start();
     await site.run(minuteMs);
     assert.deepEqual(duplicated(), [105]);

@@ -65,8 +65,7 @@ export async function setUpChannel(
   const isInteractive = prompter !== null && options.channel === undefined;
   return withAdvisories(
     channel,
-    options.advisories ??
-      (isInteractive && (await askYesOrNo(prompter, initMessages.askAdvisories(), true))),
+    options.advisories ?? (isInteractive && (await askYesOrNo(prompter, initMessages.askAdvisories(), true))),
   );
 }
 

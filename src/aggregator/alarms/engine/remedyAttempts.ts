@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { Emitter } from '../../../base/event.ts';
 import { plainText } from '../../../base/text.ts';
-import { hourMs, minuteMs } from '../../../base/units.ts';
+import { hourMs } from '../../../base/units.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import { approvalRequired } from '../../../contract/intent/replicaActions.ts';
 import { failedBackupsOf } from '../../../contract/model/storage/failedThaw.ts';
@@ -32,15 +32,17 @@ const lastingReasons: Readonly<Record<string, readonly string[]>> = {
 /** The obstacle can be removed in Proxmox without a trace in the records. */
 const memoryMs = hourMs;
 const maxAttempts = 500;
-/** How long the task lists take to show a failed backup, with a margin for the clocks. */
-const listingMs = 2 * minuteMs;
+/** A failure that ends this much later is another one. The margin is for the node's clock. */
+const laterMs = 15_000;
 
 /** The size of a storage on ZFS varies with the use of its pool. */
 const enlargement = 1.05;
 
 type Attempt = FutileAttempt & {
-  /** When the task of a backup failed. */
+  /** When a backup failed. */
   readonly failedAtMs?: number;
+  /** Whether the cluster has listed a failed backup of its guest since. A refused call is never listed. */
+  wasListed?: boolean;
 };
 
 type StoredAttempt = Attempt & {
@@ -98,7 +100,7 @@ export class RemedyAttempts {
         vmid,
         place,
         ...(retryOptions && { retryOptions }),
-        ...(operation === 'backup' && reason === 'task_failed' && { failedAtMs: this.#clock.now() }),
+        ...(operation === 'backup' && { failedAtMs: this.#clock.now() }),
         reason: plainText(message ?? '', 600),
       });
     // Protecting the backups is what the refusal of a job advises.
@@ -200,10 +202,10 @@ export class RemedyAttempts {
     const { failedAtMs } = attempt;
     if (failedAtMs === undefined || attempt.kind !== 'operate') return false;
     const [record] = this.#collector.records(cluster)?.clusters ?? [];
-    if (record === undefined || this.#clock.now() < failedAtMs + listingMs) return false;
-    return !failedBackupsOf(record).some(
-      ({ vmid, endMs }) => vmid === attempt.vmid && endMs < failedAtMs + listingMs,
-    );
+    const failures = failedBackupsOf(record ?? {}).filter(({ vmid }) => vmid === attempt.vmid);
+    if (failures.length === 0) return attempt.wasListed === true;
+    attempt.wasListed = true;
+    return failures.some(({ endMs }) => endMs > failedAtMs + laterMs);
   }
 
   #backupStorageSizes(cluster: string): Map<string, number> {

@@ -11,23 +11,22 @@ import { staticHeadline } from '../alarmText.ts';
 import { placeOf } from '../futileRemedies.ts';
 import { namesOf } from '../guestNames.ts';
 import { isRemedy } from '../remedies.ts';
+import { checkAlarmMessages } from '../rules/checkAlarmMessages.ts';
 import { causeMessages as messages } from './causeMessages.ts';
 import type { StorageFault, StorageFaults } from './storageFaults.ts';
 
 type GuestAction = Extract<PageAction, { kind: 'operate' | 'rootCommand' | 'recover' }>;
 
 /**
- * Marks the remedies that a precondition or a failed storage would defeat, and leads with the fix of that storage
- * or of a stale lock. A remedy for several guests keeps those for which it can work. It uses only the cached records.
- *
- * @param locks the alarms about stale locks, by the ID of their guest.
+ * Marks the remedies that a precondition, a failed storage or a second copy would defeat, and leads with the fix of that
+ * obstacle's alarm. A remedy for several guests keeps those for which it can work. It uses only the cached records.
  */
 export function withCheckedRemedies(
   source: AlarmSource,
   entry: ClusterEntry,
   alarm: Alarm,
   faults: StorageFaults,
-  locks: ReadonlyMap<string, Alarm>,
+  obstacles: readonly Alarm[],
 ): Alarm {
   const blockedBy = new Map<Guest, Alarm>();
   let hasOthers = false;
@@ -42,7 +41,9 @@ export function withCheckedRemedies(
       const guest = source.guest(id);
       if (guest === undefined) return true;
       const isPossible = meetsPreconditions(entry, action, guest);
-      const cause = findFault(action, guest, faults)?.alarm ?? (isPossible ? undefined : locks.get(id));
+      const cause =
+        obstacles.find((other) => isObstacleTo(other, action, isPossible) && hasGuest(other, id)) ??
+        findFault(action, guest, faults)?.alarm;
       if (cause !== undefined && cause.id !== alarm.id) blockedBy.set(guest, cause);
       return cause === undefined && isPossible;
     });
@@ -69,6 +70,21 @@ export function withCheckedRemedies(
         ? ordered
         : [lead, ...ordered.filter(({ action }) => !deepEqual(action, lead.action))],
   };
+}
+
+/** Whether an alarm is about a state of its guests that can defeat another alarm's remedy. */
+export function isGuestObstacle({ kind, code }: Alarm): boolean {
+  return kind === 'staleLock' || code === checkAlarmMessages.mayRunOnFormerNode.code;
+}
+
+function isObstacleTo({ kind }: Alarm, action: GuestAction, meetsPreconditions: boolean): boolean {
+  return kind === 'staleLock'
+    ? !meetsPreconditions
+    : action.kind === 'recover' || action.operation === 'start';
+}
+
+function hasGuest({ guests }: Alarm, id: string): boolean {
+  return guests.some((guest) => guest.id === id);
 }
 
 function canLead(button: ActionButton): boolean {

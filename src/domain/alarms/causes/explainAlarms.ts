@@ -8,7 +8,7 @@ import { alarmKind } from '../alarmKinds.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 import { backupTargetOf } from '../rules/backupAndCertificateAlarms.ts';
 import { causeMessages as messages } from './causeMessages.ts';
-import { withCheckedRemedies } from './checkRemedies.ts';
+import { isGuestObstacle, withCheckedRemedies } from './checkRemedies.ts';
 import { type StorageFault, StorageFaults } from './storageFaults.ts';
 
 /** A lost mount takes the longest to be noticed. A cause that is reported even later began after its supposed effect. */
@@ -35,11 +35,9 @@ export function explainAlarms(
 ): Alarm[] {
   const alarms = raised.map((alarm) => withServerFix(source, entry, alarm));
   const context = { source, entry, faults: new StorageFaults(source, entry, alarms), startOf };
-  const locks = new Map(
-    alarms.flatMap((alarm) => (alarm.kind === 'staleLock' ? alarm.guests.map(({ id }) => [id, alarm]) : [])),
-  );
+  const obstacles = alarms.filter(isGuestObstacle);
   return alarms.map((alarm) => {
-    const checked = withCheckedRemedies(source, entry, alarm, context.faults, locks);
+    const checked = withCheckedRemedies(source, entry, alarm, context.faults, obstacles);
     const cause = findCause(context, alarm, alarms);
     return cause === undefined || startOf(cause) > startOf(alarm) + detectionMs
       ? checked

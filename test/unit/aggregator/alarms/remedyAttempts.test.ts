@@ -9,7 +9,8 @@ describe('a remedy whose backup has failed', () => {
   /** Returns whether it is still withheld ten minutes later, given when the guest's listed failure ended. */
   async function isWithheld(failedAfterMs: number | null): Promise<boolean> {
     const clock = new FakeClock();
-    const failedBackups = failedAfterMs === null ? [] : [{ vmid: 101, endMs: clock.now() + failedAfterMs }];
+    const startMs = clock.now();
+    let failedBackups = [{ vmid: 101, endMs: startMs }];
     const collector = { records: () => ({ clusters: [{ failedBackups }], storages: [] }) };
     const attempts = new RemedyAttempts(collector as unknown as FleetCollector, clock, () => undefined);
     attempts.recordStep('lab', {
@@ -17,11 +18,12 @@ describe('a remedy whose backup has failed', () => {
       vmid: 101,
       options: { storage: 'nas' },
       isSuccess: false,
-      reason: 'task_failed',
+      reason: 'proxmox_error',
       message: 'no space',
     });
     assert.equal(attempts.of('lab').length, 1);
     await clock.advance(10 * minuteMs);
+    failedBackups = failedAfterMs === null ? [] : [{ vmid: 101, endMs: startMs + failedAfterMs }];
     return attempts.of('lab').length > 0;
   }
 
@@ -29,5 +31,5 @@ describe('a remedy whose backup has failed', () => {
 
   it('returns once another backup has succeeded', async () => assert.equal(await isWithheld(null), false));
 
-  it('is not quoted for a later failure', async () => assert.equal(await isWithheld(8 * minuteMs), false));
+  it('is not quoted for a later failure', async () => assert.equal(await isWithheld(30_000), false));
 });
