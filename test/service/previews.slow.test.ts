@@ -8,7 +8,7 @@ import { countWords } from '../support/countWords.ts';
 import { type FlowHarness, openFlows } from '../support/flows/flowHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
-import { runCommand } from '../support/runCommand.ts';
+import { inTerminal, runCommand } from '../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 import { worldOf } from './proxmoxCallCases.ts';
 
@@ -81,6 +81,14 @@ describe('the confirmations of the flows', () => {
       process.stdin.isTTY = isInputTerminal;
       process.stderr.isTTY = isTTY;
     }
+  });
+
+  it('name the guests of a dry run, which has no title', async () => {
+    const environment = { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira };
+    const { stdout } = await inTerminal(() =>
+      runCommand(['shutdown', '601', '602', '--dry-run'], environment, runOperatorCommandLine),
+    );
+    assert.match(stdout, /worker-601.*worker-602/s);
   });
 
   for (const [command, argument, name] of [

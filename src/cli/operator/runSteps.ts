@@ -127,11 +127,11 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
   };
   if (isPreviewed) {
     const findings = [...stepFindings(checks), ...consequenceFindings(preview)];
-    const vmids = steps.flatMap(({ vmid }) => vmid ?? []);
     const details = [...(plan.notes ?? []), ...(estimate ?? [])];
     printPreview(
       process.stdout,
-      toPreview(findings, { vmids, notes: details, nowMs: systemClock.now() }),
+      // A dry run has no title that names its guests.
+      toPreview(findings, { vmids: [], notes: details, nowMs: systemClock.now() }),
       true,
     );
   } else
