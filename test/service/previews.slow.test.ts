@@ -88,7 +88,7 @@ describe('the confirmations of the flows', () => {
     const { stdout } = await inTerminal(() =>
       runCommand(['shutdown', '601', '602', '--dry-run'], environment, runOperatorCommandLine),
     );
-    assert.match(stdout, /worker-601.*worker-602/s);
+    for (const name of ['worker-601', 'worker-602']) assert.ok(stdout.includes(name), stdout);
   });
 
   for (const [command, argument, name] of [

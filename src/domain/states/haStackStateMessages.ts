@@ -72,7 +72,8 @@ export const haStackStateMessages = defineMessages('haStackState', {
   lrmUnresponsiveWithAge: 'Not responding for {age}',
   lrmUnresponsiveExplanation:
     'The LRM has not reported its status for more than 30s. This may be inaccurate if the connected node has no quorum.',
-  lrmUnresponsiveNextStep: 'Check the node. If it does not recover, HA will fence it.',
+  lrmUnresponsiveNextStep:
+    'Start pve-ha-lrm on the node if it is stopped. If it hangs instead, the watchdog may reset the node.',
   lrmMaintenance: 'Maintenance',
   lrmDraining: 'Maintenance ({count} HA {count:resource|resources} remaining)',
   lrmMaintenanceExplanation: 'HA will move guests off this node and move them back after maintenance.',
