@@ -49,7 +49,10 @@ describe('npm start', function () {
       const labels = await tree.openContextMenu('lab', 'Go To');
       assert.ok(labels.includes('Show History') && !labels.includes('Open in Proxmox'), labels.join(', '));
       await closeMenus(page);
-      assert.equal(await tree.pane.locator('.codicon-warning, .codicon-error').count(), 0);
+      // prod has the warning about a storage that will fill.
+      const otherRows = tree.pane.locator('.monaco-list-row', { hasNotText: 'prod' });
+      assert.equal(await otherRows.locator('.codicon-warning').count(), 0);
+      assert.equal(await tree.pane.locator('.codicon-error').count(), 0);
       const shown = await page.locator('.part.statusbar, .notifications-toasts').allInnerTexts();
       assert.doesNotMatch(shown.join(' '), /forwarded/i);
       const ports = page.locator('.statusbar-item[id*="forwardedPorts"] [aria-label]').first();

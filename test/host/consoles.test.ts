@@ -143,7 +143,7 @@ describe('consoles in a real extension host', () => {
     );
     assert.match(
       String(promptArgs[0]),
-      messagePattern(consoleProxyMessages.guestStopped, { guest: /.*150.*scratch.*/ }),
+      messagePattern(consoleProxyMessages.guestStopped, { guest: /.*scratch.*150.*/ }),
     );
     assert.ok(promptArgs.includes(consoleTabMessages.startButton()));
   });

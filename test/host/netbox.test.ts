@@ -171,7 +171,7 @@ describe('NetBox in a real extension host', () => {
   it('marks the VM of a deleted guest, and deletes it after a second confirmation', async () => {
     simulated.simulator.world.clusters.get('lab')?.world.guests.delete(150);
     const marking = await runAndConfirm('proxbox.netbox.sweep', netboxCommandMessages.markButton());
-    assert.match(marking, inOrder(netboxCommandMessages.markQuestion({ count: 1 }), '150 (scratch)'));
+    assert.match(marking, inOrder(netboxCommandMessages.markQuestion({ count: 1 }), 'scratch (VMID 150)'));
     assert.match(JSON.stringify((await netbox.getByName(vms, 'scratch')).status), /decommissioning/);
     assert.match(
       await runAndConfirm('proxbox.netbox.sweep', netboxCommandMessages.deleteButton()),

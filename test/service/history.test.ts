@@ -8,6 +8,7 @@ import { type History, type HistoryEntry, historySchema } from '../../src/contra
 import { writeSettingMessages } from '../../src/ui/history/writeSettingMessages.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { runCommand } from '../support/runCommand.ts';
+import { eventually } from './harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from './intentHarness.ts';
 
 describe('GET /fleet/history', () => {
@@ -167,12 +168,11 @@ describe('GET /fleet/history', () => {
       diffs: [{ op: 'update', kind: 'qemu', payload: { vmid: 7100, cores: 3, allow_pending: true } }],
     });
     assert.equal(update.body.overall, 'succeeded', update.text);
-    const { code, stdout, stderr } = await runCommand(
-      ['history', '--url', service.urls[0] ?? ''],
-      {
-        PROXBOX_API_KEY: people.tom,
-      },
-      runOperatorCommandLine,
+    const environment = { PROXBOX_API_KEY: people.tom };
+    // The names come from the guest list, which has the clone after the next poll.
+    const { code, stdout, stderr } = await eventually(
+      () => runCommand(['history', '--url', service.urls[0] ?? ''], environment, runOperatorCommandLine),
+      (output) => output.stdout.includes('7100 (copy)'),
     );
     assert.match(stdout, /mira.*7100 \(copy\).*Create +Succeeded/);
     assert.match(stdout, /mira.*7100.*Add to HA: state set to started/);

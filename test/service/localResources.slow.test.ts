@@ -103,10 +103,11 @@ describe('the local resources of guests', () => {
     });
     assert.equal(reply.status, 200);
     assert.deepEqual([...localResourcesOf(service).keys()].sort(), managedOn(service, 'pve2').sort());
-    const affected = service.collector
-      .snapshot()
-      .guests.filter(({ node, template }) => node === 'pve2' && !template);
-    assert.equal(configCalls(service), affected.length);
+    const { guests } = service.collector.snapshot();
+    const affected = guests.filter(({ node, template }) => node === 'pve2' && !template);
+    // Any running guest may serve the cluster's network storage.
+    const possibleServers = guests.filter(({ status }) => status === 'running');
+    assert.equal(configCalls(service), affected.length + possibleServers.length);
   });
 
   for (const kind of [
