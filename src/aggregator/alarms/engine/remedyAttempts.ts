@@ -202,7 +202,8 @@ export class RemedyAttempts {
     const { failedAtMs } = attempt;
     if (failedAtMs === undefined || attempt.kind !== 'operate') return false;
     const [record] = this.#collector.records(cluster)?.clusters ?? [];
-    const failures = failedBackupsOf(record ?? {}).filter(({ vmid }) => vmid === attempt.vmid);
+    if (record === undefined) return false;
+    const failures = failedBackupsOf(record).filter(({ vmid }) => vmid === attempt.vmid);
     if (failures.length === 0) return attempt.wasListed === true;
     attempt.wasListed = true;
     return failures.some(({ endMs }) => endMs > failedAtMs + laterMs);
