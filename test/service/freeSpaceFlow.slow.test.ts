@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { doubtMessages } from '../../src/aggregator/changes/checks/guards/volumes/spaceScanMessages.ts';
 import { backupGroupMessages } from '../../src/aggregator/changes/checks/space/backupGroupMessages.ts';
+import { operatorMessages } from '../../src/cli/operator/common/operatorMessages.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
-import { operatorMessages } from '../../src/cli/operator/operatorMessages.ts';
 import { parsePveToken } from '../../src/contract/config/pveToken.ts';
 import { withNameFirst } from '../../src/contract/guestName.ts';
 import { runBackupJob } from '../../src/simulator/world/backupJobs.ts';

@@ -16,9 +16,9 @@ import { exitCodes } from '../exitCodes.ts';
 import { manualPath } from '../manualPath.ts';
 import { addServerOptions } from '../serverOptions.ts';
 import { operatorCommands } from './commandTable.ts';
-import { operatorMessages as messages } from './operatorMessages.ts';
-import { commandSections, frontPageLines } from './overviewHelp.ts';
-import { suggestion } from './suggestion.ts';
+import { operatorMessages as messages } from './common/operatorMessages.ts';
+import { suggestion } from './common/suggestion.ts';
+import { commandSections, frontPageLines } from './help/overviewHelp.ts';
 
 /** The commands that accept a redundant `list`, as users of other tools expect. */
 const listNames: ReadonlySet<string> = new Set([

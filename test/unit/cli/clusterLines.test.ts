@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { clusterLines } from '../../../src/cli/operator/fleetCommands.ts';
+import { clusterLines } from '../../../src/cli/operator/overview/fleetCommands.ts';
 import { summarizeCluster } from '../../../src/domain/queries/fleetQueries.ts';
 import { buildCluster } from '../../support/fleetBuilders.ts';
 import { openModel } from '../ui/support.ts';

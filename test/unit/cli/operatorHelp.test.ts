@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { closestName } from '../../../src/base/closestName.ts';
 import { parseOptions } from '../../../src/cli/commandLine.ts';
 import { operatorCommands } from '../../../src/cli/operator/commandTable.ts';
-import { examples } from '../../../src/cli/operator/examples.ts';
-import { commandSections, frontPageLines } from '../../../src/cli/operator/overviewHelp.ts';
-import { guestTableLines, tableLines } from '../../../src/cli/operator/table.ts';
+import { examples } from '../../../src/cli/operator/common/examples.ts';
+import { guestTableLines, tableLines } from '../../../src/cli/operator/common/table.ts';
+import { commandSections, frontPageLines } from '../../../src/cli/operator/help/overviewHelp.ts';
 import { expandRunId } from '../../../src/cli/runIds.ts';
 
 describe('the help of proxbox', () => {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { releasedAction, releasedResult } from '../../../src/cli/operator/releasedWords.ts';
+import { releasedAction, releasedResult } from '../../../src/cli/operator/common/releasedWords.ts';
 import { stateView } from '../../../src/domain/states/states.ts';
 import { activityMessages } from '../../../src/ui/activity/activityMessages.ts';
 import { runStateMessages } from '../../../src/ui/changes/runStateMessages.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { printRemedies } from '../../../src/cli/operator/remedyNotes.ts';
+import { printRemedies } from '../../../src/cli/operator/common/remedyNotes.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';
 import { captureOutput } from '../../support/runCommand.ts';
 
