@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Banner } from '../src/contract/pageElements.ts';
+import type { Banner } from '../src/contract/pages/pageElements.ts';
 import { defaultTimedText } from '../src/contract/timedText.ts';
 import { renderButtons } from './button.ts';
 import { isSupported } from './host.ts';

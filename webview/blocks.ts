@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import { confirmationInputs } from '../src/contract/changePreview.ts';
-import type { Block, SectionBlock, TableChange } from '../src/contract/page.ts';
+import { confirmationInputs } from '../src/contract/pages/changePreview.ts';
+import type { Block, SectionBlock, TableChange } from '../src/contract/pages/page.ts';
 import { renderBanner } from './banners.ts';
 import { renderButtons } from './button.ts';
 import { renderChanges } from './changeList.ts';

@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { ActionButton } from '../src/contract/pageElements.ts';
+import type { ActionButton } from '../src/contract/pages/pageElements.ts';
 import { isSupported, sendAction } from './host.ts';
 import { webviewMessages } from './webviewMessages.ts';
 

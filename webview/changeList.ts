@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-import type { ChangeLine, ChangesBlock } from '../src/contract/page.ts';
+import type { ChangeLine, ChangesBlock } from '../src/contract/pages/page.ts';
 import { renderLine } from './richText.ts';
 
 /** Renders a diff-style list of changes, each on one line with a symbol for the kind of change. */

@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { MapBlock, MapGuest, MapMemory, MapNode, MapOthers } from '../src/contract/clusterMap.ts';
-import type { PageAction } from '../src/contract/pageElements.ts';
+import type { MapBlock, MapGuest, MapMemory, MapNode, MapOthers } from '../src/contract/pages/clusterMap.ts';
+import type { PageAction } from '../src/contract/pages/pageElements.ts';
 import { addressOf, sendAction } from './host.ts';
 import { actionLink, followLink } from './links.ts';
 import { moveFocus } from './moveFocus.ts';

@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { ref } from 'lit/directives/ref.js';
-import type { ChoicesBlock, FilterField, NumberField } from '../src/contract/page.ts';
+import type { ChoicesBlock, FilterField, NumberField } from '../src/contract/pages/page.ts';
 import { sendAction } from './host.ts';
 
 /** Renders a page's form controls, which send their values to the extension host. */

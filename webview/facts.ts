@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
-import type { LineFact } from '../src/contract/page.ts';
-import type { Fact } from '../src/contract/pageElements.ts';
+import type { LineFact } from '../src/contract/pages/page.ts';
+import type { Fact } from '../src/contract/pages/pageElements.ts';
 import { actionLink } from './links.ts';
 import { renderLine } from './richText.ts';
 import { stateBadge, toneIcon } from './stateBadge.ts';

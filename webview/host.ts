@@ -1,5 +1,5 @@
-import type { ActionButton, PageAction } from '../src/contract/pageElements.ts';
-import type { PageToHostMessage } from '../src/contract/pageProtocol.ts';
+import type { ActionButton, PageAction } from '../src/contract/pages/pageElements.ts';
+import type { PageToHostMessage } from '../src/contract/pages/pageProtocol.ts';
 
 /** The renderer's access to the program that shows the page. */
 export interface PageBridge {

@@ -1,4 +1,4 @@
-import type { HostToPageMessage } from '../src/contract/pageProtocol.ts';
+import type { HostToPageMessage } from '../src/contract/pages/pageProtocol.ts';
 import { mountPage } from './pageView.ts';
 
 /** Entry point of the editor's webview for pages. */

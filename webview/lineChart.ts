@@ -3,7 +3,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import uPlot from 'uplot';
 import { formatBytes } from '../src/base/format.ts';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
-import type { ChartBlock } from '../src/contract/page.ts';
+import type { ChartBlock } from '../src/contract/pages/page.ts';
 import { webviewMessages } from './webviewMessages.ts';
 import 'uplot/dist/uPlot.min.css';
 import './lineChart.css';

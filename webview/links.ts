@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import { editorTabInput } from '../src/contract/navigationInputs.ts';
-import type { PageAction } from '../src/contract/pageElements.ts';
+import { editorTabInput } from '../src/contract/pages/navigationInputs.ts';
+import type { PageAction } from '../src/contract/pages/pageElements.ts';
 import { addressOf, sendAction } from './host.ts';
 
 /** Renders a link that runs an action, or a function of the page. It has a real URL if the host has one for the action. */

@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { Block, ListBlock, ListColumn, ListRow } from '../src/contract/page.ts';
+import type { Block, ListBlock, ListColumn, ListRow } from '../src/contract/pages/page.ts';
 import { sendAction } from './host.ts';
 import { renderLine } from './richText.ts';
 import { rowContext } from './rowContext.ts';

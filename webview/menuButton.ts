@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { ActionButton, ActionMenu } from '../src/contract/pageElements.ts';
+import type { ActionButton, ActionMenu } from '../src/contract/pages/pageElements.ts';
 import { isSupported, sendAction } from './host.ts';
 import { moveFocus } from './moveFocus.ts';
 import { webviewMessages } from './webviewMessages.ts';

@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-import type { SharesBlock, StatusMarker } from '../src/contract/page.ts';
+import type { SharesBlock, StatusMarker } from '../src/contract/pages/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
 

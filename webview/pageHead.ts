@@ -1,8 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
 import { joinSentences } from '../src/base/text.ts';
-import { editorTabInput } from '../src/contract/navigationInputs.ts';
-import type { PageHead, Span } from '../src/contract/page.ts';
+import { editorTabInput } from '../src/contract/pages/navigationInputs.ts';
+import type { PageHead, Span } from '../src/contract/pages/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { renderButtons } from './button.ts';
 import { onMenuButtonClick } from './contextMenu.ts';

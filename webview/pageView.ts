@@ -1,7 +1,7 @@
 import { html, nothing, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { PageHead } from '../src/contract/page.ts';
-import type { HostToPageMessage } from '../src/contract/pageProtocol.ts';
+import type { PageHead } from '../src/contract/pages/page.ts';
+import type { HostToPageMessage } from '../src/contract/pages/pageProtocol.ts';
 import { renderBanners } from './banners.ts';
 import { renderBlock } from './blocks.ts';
 import { type PageBridge, send, setBridge } from './host.ts';

@@ -5,7 +5,7 @@ import type {
   ConfirmationBlock,
   FactTone,
   PreviewFact,
-} from '../src/contract/changePreview.ts';
+} from '../src/contract/pages/changePreview.ts';
 import './preview.css';
 
 /** Renders the preview of a change, and the form that confirms it. The browser's dialogs use them too. */

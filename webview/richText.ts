@@ -1,7 +1,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { formatDay, formatTime } from '../src/base/formatTime.ts';
-import type { Line, Span } from '../src/contract/page.ts';
+import type { Line, Span } from '../src/contract/pages/page.ts';
 import { isSupported, sendAction } from './host.ts';
 import { actionLink } from './links.ts';
 import { renderMenu } from './menuButton.ts';

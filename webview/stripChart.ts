@@ -1,6 +1,6 @@
 import { html, render, svg, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import type { Strip, StripSegment, StripsBlock } from '../src/contract/page.ts';
+import type { Strip, StripSegment, StripsBlock } from '../src/contract/pages/page.ts';
 import type { Tone } from '../src/contract/stateView.ts';
 import { sendAction } from './host.ts';
 import { actionLink } from './links.ts';

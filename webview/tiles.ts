@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Tile } from '../src/contract/page.ts';
+import type { Tile } from '../src/contract/pages/page.ts';
 import { renderChart } from './lineChart.ts';
 import { renderLine } from './richText.ts';
 

@@ -1,6 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 import { formatAge, formatDuration } from '../src/base/format.ts';
-import { type CountdownMilestone, countdownText, nextMilestone } from '../src/contract/countdown.ts';
+import { type CountdownMilestone, countdownText, nextMilestone } from '../src/contract/pages/countdown.ts';
 import type { TimedText } from '../src/contract/timedText.ts';
 
 /** Ages and countdowns that update every second. */

@@ -7,7 +7,7 @@ import { parseConfig } from '../../src/aggregator/config/parseConfig.ts';
 import { openAggregator } from '../../src/aggregator/openAggregator.ts';
 import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
-import { apiKeyHeader, type RouteScope } from '../../src/contract/routeDefinition.ts';
+import { apiKeyHeader, type RouteScope } from '../../src/contract/http/routeDefinition.ts';
 import { table } from './markdownTable.ts';
 
 interface BodySchema {

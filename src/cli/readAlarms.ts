@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import { delay, systemClock } from '../base/clock.ts';
 import { parseJson } from '../base/parseJson.ts';
-import { alarmRoutes } from '../contract/alarmRoutes.ts';
+import { alarmRoutes } from '../contract/alarms/alarmRoutes.ts';
 import type { FleetAlarm } from '../contract/model/alarms/fleetAlarm.ts';
 import { parseWire } from '../contract/wireNames.ts';
 import { isJsonObject } from '../pve/values.ts';

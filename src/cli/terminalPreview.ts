@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import { plainText } from '../base/text.ts';
-import type { ChangePreview, FactTone, PreviewFact } from '../contract/changePreview.ts';
+import type { ChangePreview, FactTone, PreviewFact } from '../contract/pages/changePreview.ts';
 import type { Review } from '../ui/preview/review.ts';
 import { wrapWords } from './commandLine.ts';
 

@@ -8,7 +8,7 @@ import {
   type SessionSummary,
 } from '../contract/access/accessRoutes.ts';
 import type { AccessNeed, RightsCheck } from '../contract/access/clusterAccess.ts';
-import { limitedKeyReason } from '../contract/clusterLimit.ts';
+import { limitedKeyReason } from '../contract/access/clusterLimit.ts';
 import { identityRoutes, type newKeyReplySchema, type newKeySchema } from '../contract/intent/identity.ts';
 import { createApiCaller, isUnsupportedRoute, ServerRejectionError } from './apiCaller.ts';
 import type { HttpClient } from './httpClient.ts';

@@ -1,9 +1,14 @@
 import type * as z from 'zod';
 import { plainText } from '../base/text.ts';
-import { parseErrorBody } from '../contract/errorBody.ts';
-import { metaRoutes } from '../contract/metaRoutes.ts';
-import { type AnyRoute, type CallOptions, type RouteCaller, toRouteRequest } from '../contract/routeCall.ts';
-import { hasServerFeature, type ServerFeature } from '../contract/serverFeatures.ts';
+import { parseErrorBody } from '../contract/http/errorBody.ts';
+import { metaRoutes } from '../contract/http/metaRoutes.ts';
+import {
+  type AnyRoute,
+  type CallOptions,
+  type RouteCaller,
+  toRouteRequest,
+} from '../contract/http/routeCall.ts';
+import { hasServerFeature, type ServerFeature } from '../contract/http/serverFeatures.ts';
 import { parseWire } from '../contract/wireNames.ts';
 import { httpMessages } from '../http/httpMessages.ts';
 import { ClientError, errorFromResponse, fleetError, toFleetError } from './clientError.ts';

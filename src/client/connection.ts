@@ -1,9 +1,9 @@
 import type { Disposable } from '../base/lifecycle.ts';
+import type { RouteCaller } from '../contract/http/routeCall.ts';
 import type { ClusterAddresses } from '../contract/model/clusterAddresses.ts';
 import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { History } from '../contract/model/history.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
-import type { RouteCaller } from '../contract/routeCall.ts';
 import type { FleetSource } from '../domain/store/fleetSource.ts';
 import type { EventsFilter, EventsQuery } from './historyClient.ts';
 

@@ -1,11 +1,11 @@
+import { routePath } from '../contract/http/routeDefinition.ts';
 import {
   type ConsoleRequest,
   consoleCloseCodes,
   consoleProtocol,
   consoleRoutes,
   type OpenedConsole,
-} from '../contract/consoles.ts';
-import { routePath } from '../contract/routeDefinition.ts';
+} from '../contract/operate/consoles.ts';
 import { createApiCaller, longTimeoutMs, ServerRejectionError } from './apiCaller.ts';
 import { toFleetError } from './clientError.ts';
 import { clientMessages } from './clientMessages.ts';

@@ -1,6 +1,6 @@
+import { routes } from '../contract/fleet/routes.ts';
 import { fleetEventKinds } from '../contract/model/fleetEvent.ts';
 import type { History, HistoryKind } from '../contract/model/history.ts';
-import { routes } from '../contract/routes.ts';
 import { type ApiCaller, isUnsupportedRoute } from './apiCaller.ts';
 import { clientMessages } from './clientMessages.ts';
 

@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
-import { apiKeyHeader } from '../contract/routeDefinition.ts';
+import { apiKeyHeader } from '../contract/http/routeDefinition.ts';
 import { InvalidCaError, parseCaCertificates } from '../http/caCertificates.ts';
 import { HttpConnection } from '../http/httpConnection.ts';
 import { HttpFailure } from '../http/httpFailure.ts';

@@ -5,7 +5,10 @@ import {
   type BackupServerSilenceRequest,
   type IntentionallyOffRequest,
   type SilenceRequest,
-} from '../contract/acknowledgementRoutes.ts';
+} from '../contract/alarms/acknowledgementRoutes.ts';
+import { type ChannelTestResult, notificationRoutes } from '../contract/alarms/notificationRoutes.ts';
+import type { RouteCaller } from '../contract/http/routeCall.ts';
+import { routePath } from '../contract/http/routeDefinition.ts';
 import type {
   ApprovalRequest,
   ApprovalRequestInput,
@@ -52,7 +55,6 @@ import type {
   SharedAcknowledgement,
   Silence,
 } from '../contract/model/alarms/acknowledgement.ts';
-import { type ChannelTestResult, notificationRoutes } from '../contract/notificationRoutes.ts';
 import type { Preview } from '../contract/operate/consequences.ts';
 import type { DrainPlan, MaintenanceCheck } from '../contract/operate/drain.ts';
 import type { GuestOperation } from '../contract/operate/guest/guestOperations.ts';
@@ -72,8 +74,6 @@ import type {
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../contract/operate/testRestore.ts';
-import type { RouteCaller } from '../contract/routeCall.ts';
-import { routePath } from '../contract/routeDefinition.ts';
 import { type AccessClient, createAccessClient } from './accessClient.ts';
 import {
   createApiCaller,

@@ -1,7 +1,7 @@
-import { limitedKeyReason } from '../contract/clusterLimit.ts';
-import type { NetBoxObject } from '../contract/netboxObjects.ts';
-import type { NetBoxReport } from '../contract/netboxReport.ts';
-import { type NetBoxState, type NetBoxUpdate, netboxRoutes } from '../contract/netboxRoutes.ts';
+import { limitedKeyReason } from '../contract/access/clusterLimit.ts';
+import type { NetBoxObject } from '../contract/netbox/netboxObjects.ts';
+import type { NetBoxReport } from '../contract/netbox/netboxReport.ts';
+import { type NetBoxState, type NetBoxUpdate, netboxRoutes } from '../contract/netbox/netboxRoutes.ts';
 import { createApiCaller, isUnsupportedRoute, ServerRejectionError } from './apiCaller.ts';
 import type { HttpClient } from './httpClient.ts';
 

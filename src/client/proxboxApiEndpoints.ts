@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { parseJson } from '../base/parseJson.ts';
-import { lenientFlag, lenientNumber, lenientText, parseRows } from '../contract/lenient.ts';
+import { routes } from '../contract/fleet/routes.ts';
 import type { FleetError, FleetErrorCode } from '../contract/model/fleetError.ts';
-import { routes } from '../contract/routes.ts';
+import { lenientFlag, lenientNumber, lenientText, parseRows } from '../contract/schemas/lenient.ts';
 import { ClientError, errorFromResponse, toFleetError } from './clientError.ts';
 import type { HttpClient } from './httpClient.ts';
 

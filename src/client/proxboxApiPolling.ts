@@ -1,9 +1,9 @@
 import type { Clock } from '../base/clock.ts';
+import { routes } from '../contract/fleet/routes.ts';
 import type { FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
 import type { GuestDetail } from '../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../contract/model/loadTimeframe.ts';
-import { routes } from '../contract/routes.ts';
 import type { ServerCapabilities } from '../domain/store/fleetSource.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { looksLikeHtml } from '../http/html.ts';

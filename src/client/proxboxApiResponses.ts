@@ -1,7 +1,7 @@
 import type * as z from 'zod';
 import { isRecord } from '../base/parseJson.ts';
-import { type ParsedRows, parseRows } from '../contract/lenient.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
+import { type ParsedRows, parseRows } from '../contract/schemas/lenient.ts';
 import { type ClusterStatus, clusterResourceSchema, clusterStatusSchema } from '../contract/wire/cluster.ts';
 import {
   haSectionErrorSchema,

@@ -1,8 +1,8 @@
+import { fleetSchemaVersion } from '../contract/http/version.ts';
 import { emptyRecords, type FleetRecords, type FleetSnapshot } from '../contract/model/fleet.ts';
 import type { FleetError } from '../contract/model/fleetError.ts';
 import type { MemberListName } from '../contract/model/fleetLists.ts';
 import { privilegesFromHiddenGuests } from '../contract/model/missingPrivilege.ts';
-import { fleetSchemaVersion } from '../contract/version.ts';
 import type { FleetStore } from '../domain/store/fleetStore.ts';
 import { toCluster } from './proxboxApiCluster.ts';
 import type { FailingEndpoint } from './proxboxApiEndpoints.ts';

@@ -1,11 +1,11 @@
 import { type Clock, delay } from '../base/clock.ts';
+import type { RouteCaller } from '../contract/http/routeCall.ts';
 import {
   maxUploadPartBytes,
   type Upload,
   type UploadRequest,
   uploadRoutes,
 } from '../contract/operate/uploads.ts';
-import type { RouteCaller } from '../contract/routeCall.ts';
 import { longTimeoutMs, ServerRejectionError } from './apiCaller.ts';
 import { ClientError } from './clientError.ts';
 import type { LocalFile } from './localFile.ts';

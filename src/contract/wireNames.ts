@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { isRecord } from '../base/parseJson.ts';
-import { outputSchemaOf } from './outputSchemas.ts';
+import { outputSchemaOf } from './schemas/outputSchemas.ts';
 
 /**
  * Maps released field names and enum values to the names that the code uses. Schemas declare the code's names, and

@@ -1,5 +1,5 @@
 import type { ClusterNode } from '../contract/model/node.ts';
-import type { Span } from '../contract/page.ts';
+import type { Span } from '../contract/pages/page.ts';
 import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 import { onlineNodes } from './onlineNodes.ts';
 import { proxmoxPageMessages } from './proxmoxPageMessages.ts';

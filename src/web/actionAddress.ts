@@ -1,4 +1,4 @@
-import type { PageAction } from '../contract/pageElements.ts';
+import type { PageAction } from '../contract/pages/pageElements.ts';
 import { allClusters } from '../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../domain/fleet/fleetModel.ts';
 import { clusterPageKey, parseClusterTab } from '../ui/cluster/clusterPageKey.ts';

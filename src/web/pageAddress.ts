@@ -1,4 +1,4 @@
-import { linkedPages } from '../contract/notificationRoutes.ts';
+import { linkedPages } from '../contract/alarms/notificationRoutes.ts';
 import { allClusters } from '../domain/fleet/clusterNames.ts';
 import { parseClusterPageKey } from '../ui/cluster/clusterPageKey.ts';
 import { failuresFilter, historyPageKey, toPageKey } from '../ui/history/historyFilter.ts';

@@ -1,7 +1,7 @@
 import { mountPage } from '../../webview/pageView.ts';
 import { Emitter } from '../base/event.ts';
-import type { PageHead } from '../contract/page.ts';
-import type { PageAction } from '../contract/pageElements.ts';
+import type { PageHead } from '../contract/pages/page.ts';
+import type { PageAction } from '../contract/pages/pageElements.ts';
 import { buildPage } from '../ui/flows/buildPage.ts';
 import type { FlowContext } from '../ui/flows/flowContext.ts';
 import { PageSession } from '../ui/flows/pageSession.ts';

@@ -1,5 +1,5 @@
 import { NetBoxClient } from '../../src/aggregator/netbox/netboxClient.ts';
-import type { NetBoxReport } from '../../src/contract/netboxReport.ts';
+import type { NetBoxReport } from '../../src/contract/netbox/netboxReport.ts';
 import { type Simulator, startSimulator } from '../../src/simulator/simulator.ts';
 import { registerClusters } from '../support/netbox/netboxEndpoint.ts';
 import { netboxFields, pluginPath } from '../support/netbox/netboxFields.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { netboxStateSchema } from '../../src/contract/netboxRoutes.ts';
+import { netboxStateSchema } from '../../src/contract/netbox/netboxRoutes.ts';
 import { clusterClient } from '../support/clusterClient.ts';
 import type { NetBoxUnderTest } from '../support/netbox/netboxUnderTest.ts';
 import { parseResponse } from '../support/parseResponse.ts';

@@ -1,5 +1,5 @@
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import type { HostToPageMessage } from '../../src/contract/pageProtocol.ts';
+import type { HostToPageMessage } from '../../src/contract/pages/pageProtocol.ts';
 import { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { FakeClock } from '../support/fakeClock.ts';
 import {

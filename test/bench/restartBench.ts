@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { apiKeyHeader } from '../../src/contract/routeDefinition.ts';
+import { apiKeyHeader } from '../../src/contract/http/routeDefinition.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import type { Figure } from './figure.ts';
 import { benchKey, buildAggregator, startFleet, startServer } from './size/fleet.ts';

@@ -4,7 +4,7 @@ import { systemClock } from '../../src/base/clock.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { createFleetConnection } from '../../src/client/fleetConnection.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
-import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
+import { alarmRoutes } from '../../src/contract/alarms/alarmRoutes.ts';
 import { type FleetAlarm, fleetAlarmSchema } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
 import { isListedAlarm } from '../../src/domain/alarms/alarmProminence.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mock } from 'node:test';
 import { ClientError, fleetError } from '../../src/client/clientError.ts';
-import { attentionRoutes } from '../../src/contract/attentionRoutes.ts';
-import { queryRoutes } from '../../src/contract/queryRoutes.ts';
-import type { RouteCaller } from '../../src/contract/routeCall.ts';
-import { routes } from '../../src/contract/routes.ts';
+import { attentionRoutes } from '../../src/contract/alarms/attentionRoutes.ts';
+import { queryRoutes } from '../../src/contract/fleet/queryRoutes.ts';
+import { routes } from '../../src/contract/fleet/routes.ts';
+import type { RouteCaller } from '../../src/contract/http/routeCall.ts';
 import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { clusterHealth } from '../../src/domain/summary/clusterHealth.ts';
 import { summaryMessages } from '../../src/domain/summary/summaryMessages.ts';

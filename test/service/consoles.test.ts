@@ -10,7 +10,7 @@ import { createConsoleClient } from '../../src/client/consoleClient.ts';
 import { createHttpTransport } from '../../src/client/httpTransport.ts';
 import { inputFrames } from '../../src/client/terminalFrames.ts';
 import { permissionMessages } from '../../src/contract/access/permissionMessages.ts';
-import { keyProtocolPrefix } from '../../src/contract/consoles.ts';
+import { keyProtocolPrefix } from '../../src/contract/operate/consoles.ts';
 import type { SimGuest } from '../../src/simulator/world/model.ts';
 import { RfbClient } from '../support/consoles/rfbClient.ts';
 import { SocketReader, statusOf, terminalInput } from '../support/consoles/socketReader.ts';

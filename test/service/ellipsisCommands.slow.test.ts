@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { SharedCommandId } from '../../src/contract/commandIds.ts';
 import { operationNames } from '../../src/contract/operate/operations.ts';
-import { pageActionSchema } from '../../src/contract/pageElements.ts';
+import { pageActionSchema } from '../../src/contract/pages/pageElements.ts';
 import { operationButton } from '../../src/domain/text/operationButtons.ts';
 import { commandTable } from '../../src/ui/flows/commandTable.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';

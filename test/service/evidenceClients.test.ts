@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
-import type { PageAction } from '../../src/contract/pageElements.ts';
+import type { PageAction } from '../../src/contract/pages/pageElements.ts';
 import type { Alarm } from '../../src/domain/alarms/alarm.ts';
 import { evidenceMessages as messages } from '../../src/domain/alarms/evidence/evidenceMessages.ts';
 import { withEvidence } from '../../src/domain/alarms/evidence/withEvidence.ts';

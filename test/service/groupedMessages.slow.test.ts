@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ChannelDelivery } from '../../src/contract/notificationRoutes.ts';
+import type { ChannelDelivery } from '../../src/contract/alarms/notificationRoutes.ts';
 import { attachBackups } from '../../src/simulator/world/disasters.ts';
 import { recordedChannel, Site } from '../support/alarmLifecycle/site.ts';
 import { recover, setPower, watchSite } from '../support/recovery/recover.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { apiKeyMessages } from '../../src/aggregator/store/accounts/apiKeyMessages.ts';
-import { limitedKeyReason } from '../../src/contract/clusterLimit.ts';
+import { limitedKeyReason } from '../../src/contract/access/clusterLimit.ts';
+import { snapshotHeader, snapshotInParts } from '../../src/contract/fleet/stream.ts';
 import { permissions } from '../../src/contract/intent/permissions.ts';
 import type { Guest } from '../../src/contract/model/guests/guest.ts';
-import { snapshotHeader, snapshotInParts } from '../../src/contract/stream.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';
 import { EventReader } from '../unit/aggregator/serve/eventReader.ts';
 import { eventually, serviceKey } from './harness.ts';

@@ -6,7 +6,7 @@ import { findReceiver } from '../../scripts/lib/receivers.mjs';
 import { clusterMetrics } from '../../src/aggregator/serve/metrics/clusterMetrics.ts';
 import { serverMetrics } from '../../src/aggregator/serve/metrics/serverMetrics.ts';
 import { storageMetrics } from '../../src/aggregator/serve/metrics/storageMetrics.ts';
-import { alarmRoutes } from '../../src/contract/alarmRoutes.ts';
+import { alarmRoutes } from '../../src/contract/alarms/alarmRoutes.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { configFor, eventually, type Service, serviceKey, startService } from './harness.ts';
 

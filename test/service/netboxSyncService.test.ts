@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
-import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
-import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
-import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
-import { netboxStateSchema } from '../../src/contract/netboxRoutes.ts';
+import type { NetBoxObject } from '../../src/contract/netbox/netboxObjects.ts';
+import { netboxReportSchema } from '../../src/contract/netbox/netboxReport.ts';
+import type { NetBoxState } from '../../src/contract/netbox/netboxRoutes.ts';
+import { netboxStateSchema } from '../../src/contract/netbox/netboxRoutes.ts';
 import { httpMessages } from '../../src/http/httpMessages.ts';
 import { refreshDerivedFields } from '../../src/simulator/world/guestConfig.ts';
 import { messagePattern } from '../support/messagePattern.ts';

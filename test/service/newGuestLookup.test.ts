@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { queryRoutes } from '../../src/contract/fleet/queryRoutes.ts';
 import { enableWrites, startIntentService } from './intentHarness.ts';
 
 describe('a guest that the aggregator has just created', () => {

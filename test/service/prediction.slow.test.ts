@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { routes } from '../../src/contract/fleet/routes.ts';
 import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import {
   type MaintenanceReadiness,
@@ -7,7 +8,6 @@ import {
 } from '../../src/contract/model/maintenance.ts';
 import type { PlacementExplanation } from '../../src/contract/model/placementExplanation.ts';
 import type { WhatIf } from '../../src/contract/model/whatIf.ts';
-import { routes } from '../../src/contract/routes.ts';
 import { fromWire } from '../../src/contract/wireNames.ts';
 import { missingDataMessages } from '../../src/ha/checks/missingDataMessages.ts';
 import { explanationMessages } from '../../src/ha/prediction/explanationMessages.ts';

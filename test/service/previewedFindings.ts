@@ -1,10 +1,10 @@
-import type { Finding, FindingRank } from '../../src/contract/finding.ts';
 import {
   type allRequestActions,
   requestComparisonSchema,
 } from '../../src/contract/intent/approvalRequest.ts';
 import type { IntentDiff, IntentOp } from '../../src/contract/intent/diff.ts';
 import { planReplySchema } from '../../src/contract/intent/plan.ts';
+import type { Finding, FindingRank } from '../../src/contract/operate/finding.ts';
 import { operationRoutes } from '../../src/contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../src/contract/operate/operations.ts';
 import { parseResponse } from '../support/parseResponse.ts';

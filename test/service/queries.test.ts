@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { queryRoutes } from '../../src/contract/queryRoutes.ts';
+import { queryRoutes } from '../../src/contract/fleet/queryRoutes.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { eventually } from './harness.ts';
 import { type IntentService, startIntentService } from './intentHarness.ts';

@@ -5,10 +5,10 @@ import {
   effectMessages,
   lossMessages,
 } from '../../src/aggregator/changes/checks/findings/findingMessages.ts';
-import { type Finding, findingKey } from '../../src/contract/finding.ts';
 import { requestComparisonSchema, requestPreviewSchema } from '../../src/contract/intent/approvalRequest.ts';
 import { planReplySchema } from '../../src/contract/intent/plan.ts';
 import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
+import { type Finding, findingKey } from '../../src/contract/operate/finding.ts';
 import { operationRoutes } from '../../src/contract/operate/operationRoutes.ts';
 import { restorePreviewSchema } from '../../src/contract/operate/restore.ts';
 import { rollingPreviewSchema } from '../../src/contract/rolling/rollingPreview.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Attention } from '../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../src/contract/alarms/attentionRoutes.ts';
 import type { RecoveryChoices } from '../../src/contract/operate/recovery.ts';
 import { RecordedHosts } from '../support/recovery/recordedHosts.ts';
 import { planFor, recover, retire, watchSite } from '../support/recovery/recover.ts';

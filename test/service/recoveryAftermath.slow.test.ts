@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { guestRecoveryMessages } from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
-import type { Attention } from '../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../src/contract/alarms/attentionRoutes.ts';
 import type { Originals, RecoveryPlan } from '../../src/contract/operate/recovery.ts';
 import { countGuestStates } from '../../src/domain/effective/effectiveState.ts';
 import { pveApi } from '../../src/pve/api/pveApi.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { netboxSyncMessages } from '../../src/aggregator/netbox/netboxSyncMessages.ts';
 import { pluginBackendMessages } from '../../src/aggregator/plugin/pluginBackendMessages.ts';
-import type { NetBoxObject } from '../../src/contract/netboxObjects.ts';
-import { netboxReportSchema } from '../../src/contract/netboxReport.ts';
-import type { NetBoxState } from '../../src/contract/netboxRoutes.ts';
-import { netboxStateSchema } from '../../src/contract/netboxRoutes.ts';
+import type { NetBoxObject } from '../../src/contract/netbox/netboxObjects.ts';
+import { netboxReportSchema } from '../../src/contract/netbox/netboxReport.ts';
+import type { NetBoxState } from '../../src/contract/netbox/netboxRoutes.ts';
+import { netboxStateSchema } from '../../src/contract/netbox/netboxRoutes.ts';
 import { stagePaths } from '../../src/contract/plugin/stageRoutes.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../support/netbox/netboxUnderTest.ts';

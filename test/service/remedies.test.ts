@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { exitCodes } from '../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
-import type { PageAction } from '../../src/contract/pageElements.ts';
+import type { PageAction } from '../../src/contract/pages/pageElements.ts';
 import { rebootButton } from '../../src/domain/alarms/advisories/advisoryFixes.ts';
 import { describeRemedies } from '../../src/domain/alarms/remedies.ts';
 import { backupButton } from '../../src/domain/alarms/rules/backupJobAlarms.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { type RouteScope, routePath } from '../../src/contract/http/routeDefinition.ts';
 import type { Guest } from '../../src/contract/model/guests/guest.ts';
-import { type RouteScope, routePath } from '../../src/contract/routeDefinition.ts';
 
 /** Builds a valid request for any route from the OpenAPI document. */
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { apiKeyHeader } from '../../src/contract/routeDefinition.ts';
+import { apiKeyHeader } from '../../src/contract/http/routeDefinition.ts';
 import { Site } from '../support/alarmLifecycle/site.ts';
 
 describe('an aggregator that is closed during a request', () => {

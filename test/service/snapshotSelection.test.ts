@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import type { ToolbarBlock } from '../../src/contract/page.ts';
-import { queryRoutes } from '../../src/contract/queryRoutes.ts';
-import { routes } from '../../src/contract/routes.ts';
+import { queryRoutes } from '../../src/contract/fleet/queryRoutes.ts';
+import { routes } from '../../src/contract/fleet/routes.ts';
+import type { ToolbarBlock } from '../../src/contract/pages/page.ts';
 import { withRemovalDate } from '../../src/domain/snapshots/removalDate.ts';
 import { operationCommandMessages } from '../../src/ui/flows/operations/operationCommandMessages.ts';
 import { runPageAction } from '../../src/ui/flows/pageAction.ts';

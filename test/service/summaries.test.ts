@@ -3,10 +3,10 @@ import { backupMessages } from '../../src/aggregator/collect/backups/backupMessa
 import { copyMark } from '../../src/aggregator/collect/testCopies/copyMark.ts';
 import type { MessageFormat } from '../../src/base/messageCatalog.ts';
 import { runOperatorCommandLine } from '../../src/cli/operator/operatorCommands.ts';
+import { queryRoutes } from '../../src/contract/fleet/queryRoutes.ts';
 import type { FleetAlarm } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { testCopyTag } from '../../src/contract/model/guests/testCopy.ts';
 import { drainPlanSchema } from '../../src/contract/operate/drain.ts';
-import { queryRoutes } from '../../src/contract/queryRoutes.ts';
 import { advisoryMessages } from '../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { severityOf } from '../../src/domain/alarms/alarm.ts';
 import { formatBackedUpCount } from '../../src/domain/summary/countBackups.ts';

@@ -4,9 +4,9 @@ import { sendChange } from '../../src/aggregator/changes/execution/guestCalls/se
 import { sendDelete } from '../../src/aggregator/changes/workflows/operations/sendDelete.ts';
 import { sendOperationCall } from '../../src/aggregator/changes/workflows/operations/sendOperationCall.ts';
 import { groupBy } from '../../src/base/groupBy.ts';
-import { findingRanks } from '../../src/contract/finding.ts';
 import { allRequestActions } from '../../src/contract/intent/approvalRequest.ts';
 import { type IntentDiff, intentOps } from '../../src/contract/intent/diff.ts';
+import { findingRanks } from '../../src/contract/operate/finding.ts';
 import { type OperationStep, toWireStep } from '../../src/contract/operate/operationRoutes.ts';
 import { operationNames } from '../../src/contract/operate/operations.ts';
 import { ruleFor } from '../../src/simulator/parameters.ts';

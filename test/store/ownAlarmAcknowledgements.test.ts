@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { channelAlarmId } from '../../src/aggregator/alarms/notifications/deliveryAlarms.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
-import { limitedKeyReason } from '../../src/contract/clusterLimit.ts';
+import { limitedKeyReason } from '../../src/contract/access/clusterLimit.ts';
 import { fleetAlarmSchema } from '../../src/contract/model/alarms/fleetAlarm.ts';
 import { parseResponse } from '../support/parseResponse.ts';
 import { describeOnEngines } from './support/engines.ts';

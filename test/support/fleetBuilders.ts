@@ -3,6 +3,8 @@ import { Emitter } from '../../src/base/event.ts';
 import { type Disposable, toDisposable } from '../../src/base/lifecycle.ts';
 import type { FleetConnection } from '../../src/client/connection.ts';
 import type { EventsQuery } from '../../src/client/historyClient.ts';
+import { type RouteCaller, toRouteRequest } from '../../src/contract/http/routeCall.ts';
+import { fleetSchemaVersion } from '../../src/contract/http/version.ts';
 import type {
   Cluster,
   HaFencing,
@@ -30,8 +32,6 @@ import type { Replica } from '../../src/contract/model/storage/replication.ts';
 import type { ReplicationJob } from '../../src/contract/model/storage/replicationJob.ts';
 import type { ClusterStorage } from '../../src/contract/model/storage/storage.ts';
 import { defaultThresholds } from '../../src/contract/model/usageLevel.ts';
-import { type RouteCaller, toRouteRequest } from '../../src/contract/routeCall.ts';
-import { fleetSchemaVersion } from '../../src/contract/version.ts';
 import type { ConnectionState, ServerCapabilities } from '../../src/domain/store/fleetSource.ts';
 import { FleetStore } from '../../src/domain/store/fleetStore.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Banner, TableModel, TablePatch } from '../../src/contract/pageElements.ts';
-import type { HostToPageMessage } from '../../src/contract/pageProtocol.ts';
+import type { Banner, TableModel, TablePatch } from '../../src/contract/pages/pageElements.ts';
+import type { HostToPageMessage } from '../../src/contract/pages/pageProtocol.ts';
 import type { StateView } from '../../src/contract/stateView.ts';
 import type { FleetModel } from '../../src/domain/fleet/fleetModel.ts';
 import { openClusterPage } from '../../src/ui/cluster/clusterPage.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { MapBlock } from '../../src/contract/clusterMap.ts';
+import type { MapBlock } from '../../src/contract/pages/clusterMap.ts';
 import type { ClusterSnapshot } from '../../src/ha/prediction/clusterSnapshot.ts';
 import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { openPredictionPage } from '../../src/ui/prediction/predictionPage.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ActionButton } from '../../src/contract/pageElements.ts';
+import type { ActionButton } from '../../src/contract/pages/pageElements.ts';
 import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { webviewMessages } from '../../webview/webviewMessages.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';

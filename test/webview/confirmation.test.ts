@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Finding } from '../../src/contract/finding.ts';
-import { pageToHostSchema } from '../../src/contract/pageProtocol.ts';
+import type { Finding } from '../../src/contract/operate/finding.ts';
+import { pageToHostSchema } from '../../src/contract/pages/pageProtocol.ts';
 import { ConfirmationPages } from '../../src/ui/flows/confirmationPages.ts';
 import { confirmationBlock, type Review } from '../../src/ui/preview/review.ts';
 import { toPreview } from '../../src/ui/preview/toPreview.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { countdownMessages } from '../../src/contract/countdownMessages.ts';
+import { countdownMessages } from '../../src/contract/pages/countdownMessages.ts';
 import { alarmMessages } from '../../src/domain/alarms/alarmMessages.ts';
 import { nodeAlarmMessages } from '../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { recoveryMessages } from '../../src/domain/alarms/rules/recoveryMessages.ts';

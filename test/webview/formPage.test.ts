@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pageToHostSchema } from '../../src/contract/pageProtocol.ts';
+import { pageToHostSchema } from '../../src/contract/pages/pageProtocol.ts';
 import { planHeading, summaryFacts } from '../../src/ui/drafts/planSummary.ts';
 import { parseMemory, parseName } from '../../src/ui/drafts/settingInputs.ts';
 import { nameOptions } from '../../src/ui/drafts/sourceOptions.ts';

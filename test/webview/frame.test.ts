@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { ChartBlock, ListRow } from '../../src/contract/page.ts';
-import type { PageAction } from '../../src/contract/pageElements.ts';
+import type { ChartBlock, ListRow } from '../../src/contract/pages/page.ts';
+import type { PageAction } from '../../src/contract/pages/pageElements.ts';
 import { columns, section, tabs, text, tiles, verdictBanner } from '../../src/ui/pages/blocks.ts';
 import type { PageContent } from '../../src/ui/pages/pageController.ts';
 import { assertLayoutAndAccessibility } from './support/layoutChecks.ts';

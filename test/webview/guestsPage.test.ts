@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { GuestCoverage } from '../../src/contract/model/storage/backupCoverage.ts';
-import type { PageAction } from '../../src/contract/pageElements.ts';
-import type { PageToHostMessage } from '../../src/contract/pageProtocol.ts';
+import type { PageAction } from '../../src/contract/pages/pageElements.ts';
+import type { PageToHostMessage } from '../../src/contract/pages/pageProtocol.ts';
 import { openGuestsPage } from '../../src/ui/guestTable/guestsPage.ts';
 import { guestTableMessages as messages } from '../../src/ui/guestTable/guestTableMessages.ts';
 import { buildGuest, buildOfflineNode, builtAtMs, joinFleets } from '../support/fleetBuilders.ts';

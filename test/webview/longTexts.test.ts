@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Block } from '../../src/contract/page.ts';
+import type { Block } from '../../src/contract/pages/page.ts';
 import { lastKnownState, notReportedState } from '../../src/domain/states/states.ts';
 import { openPage, type PageHarness } from './support/pageHarness.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { waitUntil } from '../../scripts/lib/processes.ts';
-import type { HostToScreenMessage, ScreenToHostMessage } from '../../src/contract/screen.ts';
+import type { HostToScreenMessage, ScreenToHostMessage } from '../../src/contract/pages/screen.ts';
 import { RfbServer } from '../../src/simulator/consoles/rfbServer.ts';
 import { SimulatedTerminal } from '../../src/simulator/consoles/terminal.ts';
 import { TextScreen } from '../../src/simulator/consoles/textScreen.ts';

@@ -1,8 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { ref } from 'lit/directives/ref.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { FormSection } from '../../src/contract/form.ts';
-import type { Block, FormBlock } from '../../src/contract/page.ts';
+import type { FormSection } from '../../src/contract/pages/form.ts';
+import type { Block, FormBlock } from '../../src/contract/pages/page.ts';
 import { sendAction } from '../host.ts';
 import { actionLink } from '../links.ts';
 import { stateBadge } from '../stateBadge.ts';

@@ -3,8 +3,13 @@ import { live } from 'lit/directives/live.js';
 import { ref } from 'lit/directives/ref.js';
 import { repeat } from 'lit/directives/repeat.js';
 import { groupBy } from '../../src/base/groupBy.ts';
-import { maxFieldLength } from '../../src/contract/fieldLength.ts';
-import { type FormField, type FormOption, fieldInputPrefix, noticeIcons } from '../../src/contract/form.ts';
+import { maxFieldLength } from '../../src/contract/pages/fieldLength.ts';
+import {
+  type FormField,
+  type FormOption,
+  fieldInputPrefix,
+  noticeIcons,
+} from '../../src/contract/pages/form.ts';
 import { sendAction } from '../host.ts';
 import { actionLink } from '../links.ts';
 import { toneIcon } from '../stateBadge.ts';

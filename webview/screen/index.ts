@@ -1,4 +1,4 @@
-import type { HostToScreenMessage } from '../../src/contract/screen.ts';
+import type { HostToScreenMessage } from '../../src/contract/pages/screen.ts';
 import '../theme.css';
 import { mountScreen } from './screenView.ts';
 import './screen.css';

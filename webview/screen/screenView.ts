@@ -1,5 +1,5 @@
 import RFB from '@novnc/novnc';
-import type { HostToScreenMessage, ScreenToHostMessage } from '../../src/contract/screen.ts';
+import type { HostToScreenMessage, ScreenToHostMessage } from '../../src/contract/pages/screen.ts';
 import { HostChannel } from './hostChannel.ts';
 import { screenMessages } from './screenMessages.ts';
 import './screenView.css';

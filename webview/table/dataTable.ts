@@ -1,7 +1,7 @@
 import { html, render, type TemplateResult } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import { priorityWidthsEm } from '../../src/contract/columnPriority.ts';
-import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/pageElements.ts';
+import { priorityWidthsEm } from '../../src/contract/pages/columnPriority.ts';
+import type { PageAction, TableModel, TablePatch, TableRow } from '../../src/contract/pages/pageElements.ts';
 import { ColumnWidths } from './columnWidths.ts';
 import { RowSlots } from './rowSlots.ts';
 import { RowWindow, virtualizationThreshold } from './rowWindow.ts';

@@ -1,6 +1,6 @@
 import { render } from 'lit';
-import { type GridInput, gridRowLimits } from '../../src/contract/grid.ts';
-import type { GridBlock, GridRow } from '../../src/contract/page.ts';
+import { type GridInput, gridRowLimits } from '../../src/contract/pages/grid.ts';
+import type { GridBlock, GridRow } from '../../src/contract/pages/page.ts';
 import { openContextMenu } from '../contextMenu.ts';
 import { sendAction } from '../host.ts';
 import { gridTemplate } from './gridTemplate.ts';

@@ -1,8 +1,8 @@
 import { html, noChange, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
-import type { GridColumn, GridInput } from '../../src/contract/grid.ts';
-import type { GridBlock, GridRow } from '../../src/contract/page.ts';
+import type { GridColumn, GridInput } from '../../src/contract/pages/grid.ts';
+import type { GridBlock, GridRow } from '../../src/contract/pages/page.ts';
 import { renderLine } from '../richText.ts';
 import { rowContext } from '../rowContext.ts';
 import { toneIcon } from '../stateBadge.ts';

@@ -1,5 +1,5 @@
 import { html, type TemplateResult } from 'lit';
-import type { GridRow, RowButton } from '../../src/contract/page.ts';
+import type { GridRow, RowButton } from '../../src/contract/pages/page.ts';
 import { onMenuButtonClick } from '../contextMenu.ts';
 import { sendAction } from '../host.ts';
 import { webviewMessages } from '../webviewMessages.ts';

@@ -1,4 +1,4 @@
-import type { TableBlock, TableChange } from '../../src/contract/page.ts';
+import type { TableBlock, TableChange } from '../../src/contract/pages/page.ts';
 import { loadLayout, saveLayout, sendAction } from '../host.ts';
 import { DataTable } from './dataTable.ts';
 import { defaultLayout, type TableLayout } from './tableItems.ts';

@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { TableModel } from '../../src/contract/pageElements.ts';
+import type { TableModel } from '../../src/contract/pages/pageElements.ts';
 import { webviewMessages } from '../webviewMessages.ts';
 import type { OrderedRows, TableItem, TableLayout } from './tableItems.ts';
 

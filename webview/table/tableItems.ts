@@ -1,6 +1,6 @@
 import { groupBy } from '../../src/base/groupBy.ts';
 import { containsWords, filterWords } from '../../src/base/matchesWords.ts';
-import type { Cell, TableRow } from '../../src/contract/pageElements.ts';
+import type { Cell, TableRow } from '../../src/contract/pages/pageElements.ts';
 import { toneRank } from '../../src/contract/stateView.ts';
 
 /** Sorts, filters and groups the rows of a table. */

@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Cell, TableModel, TableRow } from '../../src/contract/pageElements.ts';
+import type { Cell, TableModel, TableRow } from '../../src/contract/pages/pageElements.ts';
 import { defaultTimedText } from '../../src/contract/timedText.ts';
 import { addressOf } from '../host.ts';
 import { actionLink, opensElsewhere } from '../links.ts';

@@ -1,5 +1,5 @@
 import { html, nothing, type TemplateResult } from 'lit';
-import type { ToolbarBlock } from '../../src/contract/page.ts';
+import type { ToolbarBlock } from '../../src/contract/pages/page.ts';
 import { renderButtons } from '../button.ts';
 import { renderFilter } from '../controls.ts';
 import { sendAction } from '../host.ts';

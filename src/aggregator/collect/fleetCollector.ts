@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { Emitter, type Event } from '../../base/event.ts';
 import { toDisposable } from '../../base/lifecycle.ts';
 import { productVersion } from '../../base/productVersion.ts';
+import { fleetSchemaVersion } from '../../contract/http/version.ts';
 import {
   emptyRecords,
   type FleetDelta,
@@ -9,7 +10,6 @@ import {
   type FleetSnapshot,
 } from '../../contract/model/fleet.ts';
 import { fleetListNames } from '../../contract/model/fleetLists.ts';
-import { fleetSchemaVersion } from '../../contract/version.ts';
 import type { BackupTracker } from './backups/backupTracker.ts';
 import {
   type ClusterEntry,

@@ -1,8 +1,8 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { Emitter, type Event } from '../../base/event.ts';
+import type { ClusterLimit } from '../../contract/access/clusterLimit.ts';
 import type { Access } from '../../contract/access/grants.ts';
-import type { ClusterLimit } from '../../contract/clusterLimit.ts';
 import type { Permission } from '../../contract/intent/permissions.ts';
 
 /** API key verification, and the keys from the configuration file. */

@@ -1,5 +1,5 @@
+import { type ClusterLimit, canAccessCluster } from '../../contract/access/clusterLimit.ts';
 import { type Access, hasPermission } from '../../contract/access/grants.ts';
-import { type ClusterLimit, canAccessCluster } from '../../contract/clusterLimit.ts';
 
 /**
  * What a permission is used on: something that belongs to one cluster, or something that spans a list of them, such

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import { redactText } from '../../base/redact.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxReport } from '../../contract/netbox/netboxReport.ts';
 import { type AdoptionPredicate, keyToName, newObjectKeyword } from '../../netbox/matching/match.ts';
 import { sweepPlan } from '../../netbox/reconcile/orphans.ts';
 import type { NetBoxPlan } from '../../netbox/reconcile/plan.ts';

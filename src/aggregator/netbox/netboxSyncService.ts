@@ -1,9 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import type { NetBoxObject } from '../../contract/netboxObjects.ts';
-import type { NetBoxReport } from '../../contract/netboxReport.ts';
-import type { NetBoxState } from '../../contract/netboxRoutes.ts';
+import type { NetBoxObject } from '../../contract/netbox/netboxObjects.ts';
+import type { NetBoxReport } from '../../contract/netbox/netboxReport.ts';
+import type { NetBoxState } from '../../contract/netbox/netboxRoutes.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import type { FleetCollector } from '../collect/collector.ts';
 import { ChangeSyncTrigger, type TriggeredRequest } from './changeSyncTrigger.ts';

@@ -1,5 +1,5 @@
 import { isRecord } from '../../base/parseJson.ts';
-import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxChange, NetBoxReport } from '../../contract/netbox/netboxReport.ts';
 import { ownershipField, sourceInfoField } from '../../netbox/desired/sharedObjects.ts';
 import { kindDefinitions, type NetBoxKind } from '../../netbox/kinds.ts';
 import { netboxChangeMessages } from '../../netbox/netboxChangeMessages.ts';

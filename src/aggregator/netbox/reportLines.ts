@@ -5,7 +5,7 @@ import type {
   NetBoxOrphan,
   NetBoxPossibleMatch,
   NetBoxReport,
-} from '../../contract/netboxReport.ts';
+} from '../../contract/netbox/netboxReport.ts';
 import { syncReportMessages } from './syncReportMessages.ts';
 
 const actionSymbols = { create: '+', update: '~', remove: '-', unknown: ' ' } as const;

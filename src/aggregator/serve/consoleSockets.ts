@@ -3,8 +3,8 @@ import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { FastifyInstance } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { consoleProtocol, consoleRoutes, keyProtocolPrefix } from '../../contract/consoles.ts';
-import { apiKeyHeader } from '../../contract/routeDefinition.ts';
+import { apiKeyHeader } from '../../contract/http/routeDefinition.ts';
+import { consoleProtocol, consoleRoutes, keyProtocolPrefix } from '../../contract/operate/consoles.ts';
 
 /** Upgrades console requests to WebSocket connections. */
 

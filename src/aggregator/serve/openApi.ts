@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { productVersion } from '../../base/productVersion.ts';
 import { capitalize } from '../../base/text.ts';
+import { apiKeyHeader } from '../../contract/http/routeDefinition.ts';
 import { clusterSchema } from '../../contract/model/cluster.ts';
 import { guestSchema } from '../../contract/model/guests/guest.ts';
 import { clusterNodeSchema } from '../../contract/model/node.ts';
 import { haGroupSchema, haResourceSchema, haRuleSchema } from '../../contract/model/placement.ts';
 import { clusterStorageSchema } from '../../contract/model/storage/storage.ts';
-import { outputSchemaOf } from '../../contract/outputSchemas.ts';
-import { apiKeyHeader } from '../../contract/routeDefinition.ts';
+import { outputSchemaOf } from '../../contract/schemas/outputSchemas.ts';
 import { clusterResourceSchema, clusterStatusSchema, wireNodeSchema } from '../../contract/wire/cluster.ts';
 import {
   haSectionErrorSchema,

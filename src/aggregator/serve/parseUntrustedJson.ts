@@ -4,7 +4,7 @@ import {
   defaultMaxEntries,
   type SizeLimits,
   sizeLimitMessage,
-} from '../../contract/sizeLimits.ts';
+} from '../../contract/schemas/sizeLimits.ts';
 import { apiErrorMessages } from './apiErrorMessages.ts';
 
 /** Parses untrusted JSON request bodies within size and depth limits. */

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
-import type { StoreState } from '../../contract/metaRoutes.ts';
+import type { StoreState } from '../../contract/http/metaRoutes.ts';
 import { IntegrityMonitor } from './integrityMonitor.ts';
 import type { Store } from './store.ts';
 import { isStoreUnreachable } from './storeUnreachableError.ts';

@@ -1,6 +1,6 @@
 import { type Clock, delay, systemClock } from '../../base/clock.ts';
 import { formatDuration } from '../../base/format.ts';
-import { routes } from '../../contract/routes.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { HttpConnection } from '../../http/httpConnection.ts';
 import { CommandError, createCommand, parseDuration, parseOptions, printNotes } from '../commandLine.ts';
 import { readServiceAddress, type ServiceAddress, signInInstructions } from './serviceAddress.ts';

@@ -1,6 +1,6 @@
 import { isUnsupportedRoute } from '../../client/apiCaller.ts';
-import { queryRoutes } from '../../contract/queryRoutes.ts';
-import { routes } from '../../contract/routes.ts';
+import { queryRoutes } from '../../contract/fleet/queryRoutes.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
 import {

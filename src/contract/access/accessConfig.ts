@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../config/configSchemaMessages.ts';
-import { lazyStrictObject } from '../lazyObject.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { clusterListSchema } from './accessSchemas.ts';
 import { roleListSchema } from './roles.ts';
 

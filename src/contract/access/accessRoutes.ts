@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientRows, openEnum } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routeDefinition.ts';
+import { noParams, noQuery, route } from '../http/routeDefinition.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientRows, openEnum } from '../schemas/lenient.ts';
 import { grantSchema } from './accessSchemas.ts';
 import { clusterAccessRoute } from './clusterAccess.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../config/configSchemaMessages.ts';
 import { permissionSchema } from '../intent/permissions.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientRows } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientRows } from '../schemas/lenient.ts';
 
 /** Schemas of cluster limits and grants. They are separate from the checks, which the extension loads at activation. */
 

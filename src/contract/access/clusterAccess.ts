@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { type AccessLevel, accessLevels, type FeatureName, featureNames } from '../config/accessLevels.ts';
+import { route } from '../http/routeDefinition.ts';
 import { type Permission, permissionSchema, permissions } from '../intent/permissions.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientRows, openEnum } from '../lenient.ts';
 import { type OperationName, operationNames } from '../operate/operations.ts';
-import { route } from '../routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientRows, openEnum } from '../schemas/lenient.ts';
 import { clusterNameSchema } from './accessSchemas.ts';
 
 /** The route that says which rights an action lacks in a cluster, and how to get them. */

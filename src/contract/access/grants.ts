@@ -1,5 +1,5 @@
-import { type ClusterLimit, canAccessCluster } from '../clusterLimit.ts';
 import type { Permission } from '../intent/permissions.ts';
+import { type ClusterLimit, canAccessCluster } from './clusterLimit.ts';
 
 /** Permissions that differ from cluster to cluster. */
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { noParams, noQuery, route } from '../routeDefinition.ts';
+import { noParams, noQuery, route } from '../http/routeDefinition.ts';
 
 /** The routes that start and end sessions. */
 

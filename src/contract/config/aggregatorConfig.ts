@@ -8,7 +8,7 @@ import {
 import { clusterListSchema } from '../access/accessSchemas.ts';
 import { roleListSchema } from '../access/roles.ts';
 import { actorSchema, permissionListSchema } from '../intent/permissions.ts';
-import { lazyStrictObject } from '../lazyObject.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { backupServerListSchema } from './backupServerConfig.ts';
 import { clusterConfigSchema } from './clusterConfig.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';

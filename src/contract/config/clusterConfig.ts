@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { clusterNameSchema } from '../access/accessSchemas.ts';
-import { lazyStrictObject } from '../lazyObject.ts';
 import { objectNameSchema } from '../model/alarms/acknowledgement.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 import { formatPveToken, parsePveToken } from './pveToken.ts';
 import { thresholdsConfigSchema } from './thresholdsConfig.ts';

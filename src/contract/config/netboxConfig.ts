@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
-import { netboxContractMessages } from '../netboxContractMessages.ts';
+import { netboxContractMessages } from '../netbox/netboxContractMessages.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { tlsFields } from './tlsFields.ts';
 
 /** The `netbox` section of the aggregator's configuration file. */

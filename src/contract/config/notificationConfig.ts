@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
 import { alarmSeverities } from '../model/alarms/alarmSeverity.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 
 /** The `notifications` section of the aggregator's configuration file. */

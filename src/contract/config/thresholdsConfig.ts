@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { configSchemaMessages } from './configSchemaMessages.ts';
 
 /** The alarm thresholds in the aggregator's configuration file. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { fingerprintSchema } from '../fingerprint.ts';
+import { fingerprintSchema } from '../schemas/fingerprint.ts';
 
 /** The settings that decide which certificate a server may present. */
 export const tlsFields = {

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { backupVerdictSchema } from '../model/storage/backupAvailability.ts';
+import { rankedFindingsField } from '../operate/finding.ts';
 import { restoreValidationMessages } from '../operate/optionValidationMessages.ts';
 import { backupVolumeSchema, storageNameSchema } from '../operate/restore.ts';
-import { plainLine } from '../plainLine.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { wireName } from '../wireNames.ts';
 import { confirmationPreviewSchema } from './guestConfirmation.ts';
 import { guestKindSchema, vmidSchema } from './guestPayload.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routeDefinition.ts';
+import { noParams, noQuery, route } from '../http/routeDefinition.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import { outcomeSchema } from './outcome.ts';
 
 /** Schemas and routes of the audit log. */

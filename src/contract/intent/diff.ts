@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
-import { plainLine } from '../plainLine.ts';
-import { parseWithinLimits } from '../sizeLimits.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
+import { plainLine } from '../schemas/plainLine.ts';
+import { parseWithinLimits } from '../schemas/sizeLimits.ts';
 import { type GuestKind, type GuestPayload, guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { oneLine } from './options/valueSchemas.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientText, openEnum } from '../lenient.ts';
-import { plainLine } from '../plainLine.ts';
+import { rankedFindingsField } from '../operate/finding.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientText, openEnum } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { vmidSchema } from './guestPayload.ts';
 import { clusterSelector } from './plan.ts';
 

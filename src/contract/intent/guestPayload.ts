@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { shapeOf } from './options/optionRow.ts';
 import { cloudInitRows, optionRows } from './options/optionTable.ts';

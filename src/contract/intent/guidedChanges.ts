@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { noQuery, route } from '../http/routeDefinition.ts';
 import { optionChoiceSchema } from '../operate/optionChoices.ts';
-import { noQuery, route } from '../routeDefinition.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import {
   guestKindSchema,
   guestPayloadSchema,

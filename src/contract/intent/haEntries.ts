@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
 import { haOperations, haRequestedStates } from '../operate/haOperations.ts';
 import { haRuleOptionsSchema, haSectionName } from '../operate/haSchemas.ts';
 import { optionsSchema } from '../operate/optionsSchema.ts';
 import { optionValidationMessages } from '../operate/optionValidationMessages.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
 import { guestPayloadSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { clusterListSchema, grantSchema } from '../access/accessSchemas.ts';
 import { roleListSchema } from '../access/roles.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routeDefinition.ts';
+import { noParams, noQuery, route } from '../http/routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../schemas/lenient.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { actorSchema, permissionListSchema, permissionSchema } from './permissions.ts';
 

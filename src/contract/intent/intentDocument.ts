@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
-import { plainLine } from '../plainLine.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import type { IntentDiff } from './diff.ts';
 import { guestKindSchema, guestPayloadSchema, nodeSchema, optionFields, vmidSchema } from './guestPayload.ts';
 import { documentGroupSchema, documentRuleSchema, membershipSchema } from './haEntries.ts';

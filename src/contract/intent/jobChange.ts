@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { rankedFindingsField } from '../operate/finding.ts';
 import { backupJobMessages } from '../operate/guest/backupJobMessages.ts';
 import { createBackupJob } from '../operate/guest/backupJobs.ts';
 import { jobOperations } from '../operate/jobOperations.ts';
 import { optionsSchema } from '../operate/optionsSchema.ts';
-import { plainLine } from '../plainLine.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { vmidSchema } from './guestPayload.ts';
 import { clusterSelector } from './plan.ts';
 

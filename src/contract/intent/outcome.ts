@@ -1,4 +1,4 @@
-import { openEnum } from '../lenient.ts';
+import { openEnum } from '../schemas/lenient.ts';
 
 /** The verified outcomes of a change in Proxmox. */
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { rankedFindingsField } from '../operate/finding.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 
 /** Request and reply schemas of `POST /intent/plan`. */

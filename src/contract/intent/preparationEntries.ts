@@ -1,9 +1,9 @@
 /** The parts of a document that are applied before its guests. */
 
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
 import { downloadInputs } from '../operate/downloads.ts';
 import { optionTypes } from '../operate/optionTypes.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { nodeSchema } from './guestPayload.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 

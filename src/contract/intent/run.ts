@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
 import { outageRiskSchema } from '../model/nodeOutage.ts';
 import { operationNames } from '../operate/operations.ts';
-import { plainLine } from '../plainLine.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { intentDiffSchema, intentOps, maxDiffs } from './diff.ts';
 import { outcomeSchema } from './outcome.ts';
 

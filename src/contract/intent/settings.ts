@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
-import { noParams, noQuery, route } from '../routeDefinition.ts';
+import { noParams, noQuery, route } from '../http/routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText } from '../schemas/lenient.ts';
 import { intentValidationMessages } from './intentValidationMessages.ts';
 import { chosenProtectionSchema, protectionLevels } from './protection.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
-import { withOutputSchema } from '../outputSchemas.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
+import { withOutputSchema } from '../schemas/outputSchemas.ts';
 import { wireName } from '../wireNames.ts';
 import { suppressionsSchema } from './alarms/acknowledgement.ts';
 import { fleetErrorSchema } from './fleetError.ts';

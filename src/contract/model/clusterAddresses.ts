@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientRows, lenientText } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { certificateSchema, fleetErrorSchema } from './fleetError.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lenientRows } from '../lenient.ts';
+import { lenientRows } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 
 /** Returns the fields that say how far a prediction can be trusted. */

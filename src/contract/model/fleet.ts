@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows } from '../schemas/lenient.ts';
 import { clusterSchema } from './cluster.ts';
 import { guestSchema } from './guests/guest.ts';
 import { clusterNodeSchema } from './node.ts';

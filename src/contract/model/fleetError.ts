@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { requestFailureCodes } from '../../base/requestFailureCodes.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 
 /** The schema of connection errors, with their codes and certificate details. */

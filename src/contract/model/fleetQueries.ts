@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../schemas/lenient.ts';
 import { tones } from '../stateView.ts';
 import { effectiveStates } from './guests/effectiveState.ts';
 import { guestSchema } from './guests/guest.ts';

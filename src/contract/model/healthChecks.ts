@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import { startObstacleSchema } from './guests/startObstacle.ts';
 import { lostMountSchema, servedStorageSchema } from './storage/storageNeedSchemas.ts';
 

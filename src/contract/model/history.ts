@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { auditResults } from '../intent/audit.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import {
   fleetEventKinds,
   fleetEventSchema,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { openEnum } from '../schemas/lenient.ts';
 import type { Guest } from './guests/guest.ts';
 import type { HaResource } from './placement.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientText } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientText } from '../schemas/lenient.ts';
 
 /** The networks, devices and CPU that a node offers to guests. */
 

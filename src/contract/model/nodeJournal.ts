@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText } from '../schemas/lenient.ts';
 import { fleetErrorSchema } from './fleetError.ts';
 import { maxNodeRows } from './nodeDetail.ts';
 

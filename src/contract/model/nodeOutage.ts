@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, openEnum } from '../schemas/lenient.ts';
 
 /** The result of checking whether a node can be taken out of service. */
 

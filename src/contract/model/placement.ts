@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientText, openEnum } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 
 /** The records of HA groups, rules and resources. */

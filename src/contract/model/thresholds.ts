@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
 
 /** The schema of the alarm thresholds that apply to a cluster. */
 

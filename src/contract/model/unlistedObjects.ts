@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
 
 /** Guests and storages that have vanished from Proxmox's resource list without evidence of their deletion. */
 export const unlistedObjectsSchema = lazyObject(() => ({

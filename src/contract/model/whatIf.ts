@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { exactnessFields } from './exactnessFields.ts';
 import { cephPredictionSchema, frozenGuestSchema } from './storage/ceph.ts';

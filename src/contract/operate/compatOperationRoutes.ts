@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientText } from '../lenient.ts';
-import { noQuery, route, vmid } from '../routeDefinition.ts';
+import { noQuery, route, vmid } from '../http/routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientText } from '../schemas/lenient.ts';
 import { guestPermission } from './guest/guestOperationDeclaration.ts';
 import { guestOperationNames } from './guest/guestOperations.ts';
 

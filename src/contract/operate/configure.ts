@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
 
 /** The option schema of the operation that updates a guest within a run, such as a new clone. */
 

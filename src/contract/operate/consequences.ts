@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
 import { haConsequenceSchema, planFindingSchema } from '../intent/plan.ts';
-import { lenientNumber, lenientText, openEnum } from '../lenient.ts';
+import { lenientNumber, lenientText, openEnum } from '../schemas/lenient.ts';
+import { rankedFindingsField } from './finding.ts';
 import { type OperationName, operations } from './operations.ts';
 
 /** What a change does to the protection of guests, beyond its purpose. */

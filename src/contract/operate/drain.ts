@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 import { consequencesSchema } from './consequences.ts';
+import { rankedFindingsField } from './finding.ts';
 
 /** Schemas of the plan that moves or stops all guests of a node. */
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { sidPattern } from '../model/placement.ts';
-import { plainLine } from '../plainLine.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { guestOperationMessages } from './guest/guestOperationMessages.ts';
 import { isNodeName } from './nodeName.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';

@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
+import { noParams, noQuery, route, segment, vmid } from '../http/routeDefinition.ts';
 import { runSchema } from '../intent/run.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientText, openEnum } from '../lenient.ts';
 import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
-import { plainLine } from '../plainLine.ts';
-import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientText, openEnum } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { previewSchema } from './consequences.ts';
 import { drainPlanSchema, maintenanceCheckSchema } from './drain.ts';
+import { rankedFindingsField } from './finding.ts';
 import { guestOperationNames } from './guest/guestOperations.ts';
 import { operationNames, operations } from './operations.ts';
 import { optionChoicesSchema } from './optionChoices.ts';

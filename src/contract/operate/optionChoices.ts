@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientRows, lenientText } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientRows, lenientText } from '../schemas/lenient.ts';
 import { wireName } from '../wireNames.ts';
 
 /** Schemas of the values that a user can choose for an operation's option. */

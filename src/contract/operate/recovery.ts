@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
+import { rankedFindingsField } from './finding.ts';
 import { backupVolumeSchema, bridgeMapSchema, storageNameSchema } from './restore.ts';
 
 /** Schemas for recovering many guests from their backups. Times are epoch seconds. */

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { silencePermissions } from '../acknowledgementRoutes.ts';
+import { silencePermissions } from '../alarms/acknowledgementRoutes.ts';
+import { noParams, noQuery, route, segment } from '../http/routeDefinition.ts';
 import { runSchema } from '../intent/run.ts';
-import { lenientRows } from '../lenient.ts';
-import { plainLine } from '../plainLine.ts';
-import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
+import { lenientRows } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import {
   originalsSchema,
   recoveryChoicesSchema,

@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
+import { noParams, noQuery, route, segment, vmid } from '../http/routeDefinition.ts';
 import { vmidSchema } from '../intent/guestPayload.ts';
 import { planFindingSchema } from '../intent/plan.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { backupVerdictSchema } from '../model/storage/backupAvailability.ts';
-import { noParams, noQuery, route, segment, vmid } from '../routeDefinition.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText } from '../schemas/lenient.ts';
+import { rankedFindingsField } from './finding.ts';
 import { restoreValidationMessages } from './optionValidationMessages.ts';
 
 /** Schemas and routes for listing backups and restoring them. */

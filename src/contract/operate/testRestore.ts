@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
+import { noParams, noQuery, route, segment } from '../http/routeDefinition.ts';
 import { vmidSchema } from '../intent/guestPayload.ts';
-import { lazyObject, lazyStrictObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText } from '../lenient.ts';
 import { restoreTestSchema } from '../model/storage/restoreTest.ts';
-import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
+import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText } from '../schemas/lenient.ts';
+import { rankedFindingsField } from './finding.ts';
 import { backupVolumeSchema, bridgeMapSchema, storageNameSchema } from './restore.ts';
 
 /** Schemas and routes of test restores. */

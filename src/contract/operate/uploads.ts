@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientText, openEnum } from '../lenient.ts';
-import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
+import { noParams, noQuery, route, segment } from '../http/routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientText, openEnum } from '../schemas/lenient.ts';
 import { downloadInputs } from './downloads.ts';
 import { uploadValidationMessages as messages } from './optionValidationMessages.ts';
 import { downloadKinds } from './preparations.ts';

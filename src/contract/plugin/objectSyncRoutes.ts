@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { noParams, route } from '../routeDefinition.ts';
+import { noParams, route } from '../http/routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
 import { stageQuerySchema } from './stageRoutes.ts';
 
 /** Route definitions for the NetBox plugin's _Sync Now_ buttons. */

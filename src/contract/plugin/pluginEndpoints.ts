@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
 
 /*
  * The endpoints that the NetBox plugin registers with its backend. Unknown fields from newer plugins are ignored.

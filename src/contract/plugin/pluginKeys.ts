@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
 
 /**
  * The caller's key in the format that the NetBox plugin expects from `GET /auth/keys`. The plugin treats any other

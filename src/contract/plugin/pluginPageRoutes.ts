@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { noParams, route, vmid } from '../http/routeDefinition.ts';
 import { guestKindSchema, guestPayloadSchema, nodeSchema } from '../intent/guestPayload.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { noParams, route, vmid } from '../routeDefinition.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
 
 /** Route definitions for the NetBox plugin's _Backend Logs_ and _Templates_ pages, and for its tag API. */
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { route, segment, vmid } from '../routeDefinition.ts';
+import { route, segment, vmid } from '../http/routeDefinition.ts';
 
 /** Route definitions for the Proxmox data that is passed through to the NetBox plugin. */
 

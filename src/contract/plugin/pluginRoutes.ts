@@ -1,6 +1,6 @@
 import * as z from 'zod';
+import { noParams, route } from '../http/routeDefinition.ts';
 import { confirmedTargetSchema } from '../intent/approvalRequest.ts';
-import { noParams, route } from '../routeDefinition.ts';
 import { selectorQuery } from '../wire/proxboxApiRoutes.ts';
 import {
   pluginNetBoxEndpointSchema,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { rankedFindingsField } from '../finding.ts';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { rankedFindingsField } from '../operate/finding.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 
 /** Schemas of the preview of a rolling update. */
 

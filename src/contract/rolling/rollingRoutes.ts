@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
-import { lenientRows } from '../lenient.ts';
-import { plainLine } from '../plainLine.ts';
-import { noParams, noQuery, route, segment } from '../routeDefinition.ts';
+import { noParams, noQuery, route, segment } from '../http/routeDefinition.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientRows } from '../schemas/lenient.ts';
+import { plainLine } from '../schemas/plainLine.ts';
 import { rollingModes, rollingPreviewSchema, rollingStepKinds } from './rollingPreview.ts';
 import { rollingUpdateSchema } from './rollingUpdate.ts';
 

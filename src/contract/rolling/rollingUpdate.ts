@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
 import {
   plannedGuestSchema,
   plannedStepSchema,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../lenient.ts';
+import { lazyObject } from '../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../schemas/lenient.ts';
 
 /*
  * The rows of the HA routes of proxbox-api, with the same fields. Every field is always present, and `null` if not

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { lazyStrictObject } from '../lazyObject.ts';
-import { lenientRows } from '../lenient.ts';
-import { noParams, route, segment } from '../routeDefinition.ts';
+import { noParams, route, segment } from '../http/routeDefinition.ts';
+import { lazyStrictObject } from '../schemas/lazyObject.ts';
+import { lenientRows } from '../schemas/lenient.ts';
 import { clusterResourcesSchema, clusterStatusSchema, wireNodesSchema } from './cluster.ts';
 import {
   haStatusItemSchema,

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import { type Attention, type AttentionItem, attentionKinds } from '../../contract/attentionRoutes.ts';
+import { type Attention, type AttentionItem, attentionKinds } from '../../contract/alarms/attentionRoutes.ts';
 import type { Dismissal } from '../../contract/model/alarms/acknowledgement.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { type Advisory, advisory } from '../alarms/advisories/advisory.ts';

@@ -1,5 +1,5 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
-import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import type { StorageForecasts } from '../../contract/alarms/attentionRoutes.ts';
 import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
 import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';

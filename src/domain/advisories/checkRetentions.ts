@@ -1,5 +1,5 @@
 import { formatBytes } from '../../base/format.ts';
-import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import type { StorageForecasts } from '../../contract/alarms/attentionRoutes.ts';
 import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
 import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';

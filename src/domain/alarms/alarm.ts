@@ -1,7 +1,7 @@
 import type { Message, MessageParams } from '../../base/messageCatalog.ts';
 import type { AlarmEvidence } from '../../contract/model/alarms/alarmEvidence.ts';
 import type { AlarmSeverity } from '../../contract/model/alarms/alarmSeverity.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { TimedText } from '../../contract/timedText.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';

@@ -1,5 +1,5 @@
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { ActionButton, Banner } from '../../contract/pageElements.ts';
+import type { ActionButton, Banner } from '../../contract/pages/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
 import { explainFleetError } from '../text/errorText.ts';

@@ -1,6 +1,6 @@
 import type { AdvisoryDetails, AlarmDisplay } from '../../contract/model/alarms/alarmUpdate.ts';
 import type { AlarmAcknowledgement, FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { AdvisoryFields } from './advisories/advisory.ts';
 import { type Alarm, severityOf } from './alarm.ts';

@@ -1,7 +1,7 @@
 import { joinSentences } from '../../base/text.ts';
 import { operations } from '../../contract/operate/operations.ts';
 import { blockerMessage } from '../../contract/operate/preconditions.ts';
-import type { ActionButton, PresetOptions } from '../../contract/pageElements.ts';
+import type { ActionButton, PresetOptions } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { RelatedRecordLookup } from '../model/relatedRecordLookup.ts';
 import { operationLabelMessages } from '../text/operationLabelMessages.ts';

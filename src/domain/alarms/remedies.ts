@@ -6,7 +6,7 @@ import { declarationOf, isGuestOperation } from '../../contract/operate/guest/gu
 import { actsOn, cliCommandOf, type OperationName, operations } from '../../contract/operate/operations.ts';
 import { flagOf } from '../../contract/operate/optionDeclarations.ts';
 import { findMissingPrivileges } from '../../contract/operate/privileges.ts';
-import type { ActionButton, PageAction, PresetOptions } from '../../contract/pageElements.ts';
+import type { ActionButton, PageAction, PresetOptions } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { Alarm } from './alarm.ts';
 import { alarmKind } from './alarmKinds.ts';

@@ -2,7 +2,7 @@ import { formatUtcOffset, utcOffsetMinutes } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import { alarmGuestLabel } from '../../contract/guestName.ts';
 import type { AlarmDisplay, AlarmUpdate, StreamedAlarm } from '../../contract/model/alarms/alarmUpdate.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry, ModelConnection } from '../model/fleetRecordLookup.ts';
 import { type Alarm, type AlarmGuest, alarmTextFields } from './alarm.ts';

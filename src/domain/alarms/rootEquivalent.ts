@@ -1,5 +1,5 @@
 import { shellLine } from '../../base/shellLine.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { commandButtons } from '../text/operationButtons.ts';

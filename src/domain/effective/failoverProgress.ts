@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
-import type { CountdownMilestone } from '../../contract/countdown.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
+import type { CountdownMilestone } from '../../contract/pages/countdown.ts';
 import { isFailingOutcome } from '../../ha/prediction/failingOutcomes.ts';
 import { failoverOf } from '../alarms/rules/failover.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';

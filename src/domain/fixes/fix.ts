@@ -1,5 +1,5 @@
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 
 /** A predicted problem, and the action that addresses it. */

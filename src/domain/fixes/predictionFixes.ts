@@ -4,7 +4,7 @@ import { sidLabel } from '../../contract/guestName.ts';
 import { levelsOf, usageLevel } from '../../contract/model/usageLevel.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import type { Consequence } from '../../contract/operate/consequences.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { expectedBlockReasons } from '../../ha/ceph/ioVerdict.ts';
 import { bestStart } from '../../ha/localResources/bestStart.ts';
 import { LocalResourceChecker } from '../../ha/localResources/localResourceChecker.ts';

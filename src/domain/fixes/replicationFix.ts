@@ -1,6 +1,6 @@
 import { operations } from '../../contract/operate/operations.ts';
 import { findMissingPrivileges } from '../../contract/operate/privileges.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';
 import type { FleetModel } from '../fleet/fleetModel.ts';
 import { nameText } from '../text/labels.ts';

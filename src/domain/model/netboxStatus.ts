@@ -1,4 +1,4 @@
-import type { NetBoxObject } from '../../contract/netboxObjects.ts';
+import type { NetBoxObject } from '../../contract/netbox/netboxObjects.ts';
 
 /** The NetBox data of a cluster, node or guest. */
 export interface NetBoxStatus {

@@ -1,6 +1,6 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { ChannelDelivery } from '../../contract/notificationRoutes.ts';
+import type { ChannelDelivery } from '../../contract/alarms/notificationRoutes.ts';
 import { deliveryTextMessages as messages } from './deliveryTextMessages.ts';
 
 const maxLineLength = 1_000;

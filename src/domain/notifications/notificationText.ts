@@ -1,6 +1,6 @@
 import { formatAge, formatDuration, formatNameList } from '../../base/format.ts';
 import { withNameFirst } from '../../contract/guestName.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import type { Alarm, AlarmGuest } from '../alarms/alarm.ts';
 import { severityOf } from '../alarms/alarm.ts';
 import { alarmMessages } from '../alarms/alarmMessages.ts';

@@ -3,9 +3,9 @@ import { formatTime } from '../../base/formatTime.ts';
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import { redactText } from '../../base/redact.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import { minHaRoutesVersion } from '../../contract/http/version.ts';
 import type { Certificate, FleetError, FleetErrorCode } from '../../contract/model/fleetError.ts';
-import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
-import { minHaRoutesVersion } from '../../contract/version.ts';
+import type { ActionButton, PageAction } from '../../contract/pages/pageElements.ts';
 import { certificateNameAdvice, proxyPortAdvice } from './addressAdvice.ts';
 import { connectionErrorMessages as messages } from './connectionErrorMessages.ts';
 

@@ -1,5 +1,5 @@
 import { type OperationName, operations } from '../../contract/operate/operations.ts';
-import type { ActionButton, PresetOptions } from '../../contract/pageElements.ts';
+import type { ActionButton, PresetOptions } from '../../contract/pages/pageElements.ts';
 import { operationLabelMessages } from './operationLabelMessages.ts';
 
 /** Creates the buttons that run operations from pages and alarms. */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
+import { queryRoutes } from '../../contract/fleet/queryRoutes.ts';
+import type { RouteCaller } from '../../contract/http/routeCall.ts';
 import type { ClusterSummary, DataStatus } from '../../contract/model/fleetQueries.ts';
-import { queryRoutes } from '../../contract/queryRoutes.ts';
-import type { RouteCaller } from '../../contract/routeCall.ts';
 import { queryMessages } from '../queries/queryMessages.ts';
 import { summaryMessages } from '../summary/summaryMessages.ts';
 

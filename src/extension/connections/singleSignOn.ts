@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { plainText } from '../../base/text.ts';
 import { createApiCaller } from '../../client/apiCaller.ts';
 import { sessionIdOf, signInRoutes } from '../../contract/access/signInRoutes.ts';
-import { routes } from '../../contract/routes.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { formatIntentError } from '../../ui/changes/intentErrors.ts';
 import { escapeIcons } from '../../ui/text/markdown.ts';

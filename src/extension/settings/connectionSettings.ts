@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import * as z from 'zod';
 import { connectionUrl } from '../../client/connectionUrl.ts';
-import { fingerprintSchema } from '../../contract/fingerprint.ts';
+import { fingerprintSchema } from '../../contract/schemas/fingerprint.ts';
 import { settingMessages } from './settingMessages.ts';
 
 /*

@@ -1,4 +1,4 @@
-import { defineFindings, outage } from '../../contract/findingCatalog.ts';
+import { defineFindings, outage } from '../../contract/operate/findingCatalog.ts';
 
 /** Findings of the placement check: why a guest cannot start on, or migrate to, another node. */
 export const localResourceMessages = defineFindings('haLocalResource', {

@@ -1,4 +1,4 @@
-import { defineFindings, losesData, outage } from '../../contract/findingCatalog.ts';
+import { defineFindings, losesData, outage } from '../../contract/operate/findingCatalog.ts';
 
 /** What a guest lacks for its next start. */
 export const obstacleMessages = defineFindings('startObstacle', {

@@ -1,10 +1,10 @@
-import { about, type ExplainedFinding, toGuestSubject } from '../../contract/findingCatalog.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import {
   type GuestObstacle,
   obstaclesByGuest,
   type StartObstacle,
 } from '../../contract/model/guests/startObstacle.ts';
+import { about, type ExplainedFinding, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import { describeObstacle } from './checkObstacles.ts';
 import { obstacleMessages as messages } from './obstacleMessages.ts';
 

@@ -1,8 +1,8 @@
 import type { AccessNeed } from '../../contract/access/clusterAccess.ts';
 import { type AccessLevel, broadPrivileges } from '../../contract/config/accessLevels.ts';
 import type { PlanFinding } from '../../contract/intent/plan.ts';
-import type { Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { Span } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { rightsMessages } from './rightsMessages.ts';
 
 /** Returns the button that offers the rights for a need in a record's cluster. */

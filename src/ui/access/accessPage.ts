@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { AccessList } from '../../client/accessClient.ts';
 import { countKeyHolders } from '../../contract/access/strictApprovals.ts';
 import type { Me } from '../../contract/intent/identity.ts';
-import type { LineFact, PageBlock, PageInput } from '../../contract/page.ts';
+import type { LineFact, PageBlock, PageInput } from '../../contract/pages/page.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { dropdown, pageButton, text, verdictBanner } from '../pages/blocks.ts';
 import type { PageContent, PageController } from '../pages/pageController.ts';

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { AccessList } from '../../client/accessClient.ts';
 import type { PersonSummary, SessionSummary } from '../../contract/access/accessRoutes.ts';
 import type { KeyRow, Me } from '../../contract/intent/identity.ts';
-import type { Line, ListColumn, ListRow, PageBlock, Span } from '../../contract/page.ts';
+import type { Line, ListColumn, ListRow, PageBlock, Span } from '../../contract/pages/page.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import { section, text } from '../pages/blocks.ts';
 import { lineText } from '../pages/pageText.ts';

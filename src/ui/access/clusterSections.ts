@@ -3,7 +3,7 @@ import { hasPermission } from '../../contract/access/grants.ts';
 import { strictApprovalsMessages } from '../../contract/access/strictApprovals.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
-import type { Block, LineFact, ListRow, PageBlock, Span } from '../../contract/page.ts';
+import type { Block, LineFact, ListRow, PageBlock, Span } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { hostMessages } from '../host/hostMessages.ts';

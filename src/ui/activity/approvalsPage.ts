@@ -1,4 +1,4 @@
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { approvalRequestRows } from '../approvals/approvalRequestRows.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { BasePage } from '../pages/basePage.ts';

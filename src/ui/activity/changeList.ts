@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import type { Line, ListBlock, PageInput, Span } from '../../contract/page.ts';
+import type { Line, ListBlock, PageInput, Span } from '../../contract/pages/page.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import type { ListRow } from '../changes/listRow.ts';
 import { problemRowTone } from '../pages/blocks.ts';

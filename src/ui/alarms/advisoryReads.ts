@@ -1,8 +1,8 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { type Attention, attentionRoutes } from '../../contract/attentionRoutes.ts';
-import type { RouteCaller } from '../../contract/routeCall.ts';
-import { hasServerFeature } from '../../contract/serverFeatures.ts';
+import { type Attention, attentionRoutes } from '../../contract/alarms/attentionRoutes.ts';
+import type { RouteCaller } from '../../contract/http/routeCall.ts';
+import { hasServerFeature } from '../../contract/http/serverFeatures.ts';
 import { toAdvisories } from '../../domain/advisories/attentionItems.ts';
 import { advisoryMessages } from '../../domain/alarms/advisories/advisoryMessages.ts';
 import { reportsAdvisories } from '../../domain/alarms/reportedAlarms.ts';

@@ -1,5 +1,5 @@
 import type { AlarmSeverity } from '../../contract/model/alarms/alarmSeverity.ts';
-import type { Line, LineFact, ListBlock, ListColumn, Span } from '../../contract/page.ts';
+import type { Line, LineFact, ListBlock, ListColumn, Span } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { AlarmGuest } from '../../domain/alarms/alarm.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,5 +1,5 @@
 import { baseAlarmId } from '../../contract/model/alarms/suppressionScope.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { countedAlarms } from '../../domain/alarms/alarmProminence.ts';
 import { staticHeadline } from '../../domain/alarms/alarmText.ts';

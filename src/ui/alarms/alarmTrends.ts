@@ -1,7 +1,7 @@
 import { formatPercent } from '../../base/format.ts';
 import { hourMs, minuteMs } from '../../base/units.ts';
-import type { Block } from '../../contract/page.ts';
-import { routes } from '../../contract/routes.ts';
+import { routes } from '../../contract/fleet/routes.ts';
+import type { Block } from '../../contract/pages/page.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { capacityAlarmMessages } from '../../domain/alarms/rules/capacityAlarmMessages.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';

@@ -1,6 +1,6 @@
 import { alarmSeverities } from '../../contract/model/alarms/alarmSeverity.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
-import type { ChoicesBlock, PageBlock, PageInput } from '../../contract/page.ts';
+import type { ChoicesBlock, PageBlock, PageInput } from '../../contract/pages/page.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { severityOf } from '../../domain/alarms/alarm.ts';
 import { needsAttention } from '../../domain/alarms/alarmProminence.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { AlarmEvidence } from '../../contract/model/alarms/alarmEvidence.ts';
-import type { LineFact, Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { LineFact, Span } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { evidenceMessages as messages } from '../../domain/alarms/evidence/evidenceMessages.ts';
 import { evidenceGapTexts, evidenceSections } from '../../domain/alarms/evidence/evidenceText.ts';

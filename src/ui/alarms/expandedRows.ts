@@ -1,4 +1,4 @@
-import type { Block, ListRow, PageInput } from '../../contract/page.ts';
+import type { Block, ListRow, PageInput } from '../../contract/pages/page.ts';
 
 const expandInput = 'expand';
 

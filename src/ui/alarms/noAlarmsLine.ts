@@ -1,5 +1,5 @@
 import { formatNameList } from '../../base/format.ts';
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';

@@ -1,4 +1,4 @@
-import type { PageBlock } from '../../contract/page.ts';
+import type { PageBlock } from '../../contract/pages/page.ts';
 import { lines, section } from '../pages/blocks.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 

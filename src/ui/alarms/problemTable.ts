@@ -1,5 +1,5 @@
-import type { Line, ListBlock, ListColumn, ListRow } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { Line, ListBlock, ListColumn, ListRow } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { alarmColumns } from './alarmCells.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
 

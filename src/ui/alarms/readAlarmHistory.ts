@@ -1,8 +1,8 @@
 import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
-import { alarmRoutes } from '../../contract/alarmRoutes.ts';
+import { alarmRoutes } from '../../contract/alarms/alarmRoutes.ts';
+import { hasServerFeature } from '../../contract/http/serverFeatures.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import { hasServerFeature } from '../../contract/serverFeatures.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';

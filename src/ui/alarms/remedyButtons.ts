@@ -1,6 +1,6 @@
 import { joinSentences } from '../../base/text.ts';
 import { isOperationName } from '../../contract/operate/operations.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { isRemedy } from '../../domain/alarms/remedies.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import {

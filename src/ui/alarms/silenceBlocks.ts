@@ -1,5 +1,5 @@
 import { matchesWords } from '../../base/matchesWords.ts';
-import type { ListRow, PageBlock } from '../../contract/page.ts';
+import type { ListRow, PageBlock } from '../../contract/pages/page.ts';
 import { text } from '../pages/blocks.ts';
 import { silenceUiMessages } from '../silences/silenceUiMessages.ts';
 import type { SuppressionRow } from '../silences/suppressionRows.ts';

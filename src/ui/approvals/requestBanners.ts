@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { adviceBeforeRetry } from '../changes/approvalRequestStates.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
-import type { Block, PageBlock } from '../../contract/page.ts';
+import type { Block, PageBlock } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';

@@ -1,7 +1,7 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { guestTitle } from '../../contract/guestName.ts';
 import type { ApprovalRequest } from '../../contract/intent/approvalRequest.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ChangesPoller } from '../changes/changesPoller.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';

@@ -1,9 +1,6 @@
 import { formatNameList } from '../../base/format.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import { plainText } from '../../base/text.ts';
-import type { ChangePreview } from '../../contract/changePreview.ts';
-import type { Finding } from '../../contract/finding.ts';
-import { about, explain, toGuestSubject } from '../../contract/findingCatalog.ts';
 import { guestTitle, type NamedGuest, ownName } from '../../contract/guestName.ts';
 import type {
   ApprovalRequest,
@@ -12,6 +9,9 @@ import type {
 } from '../../contract/intent/approvalRequest.ts';
 import type { DeletableVolume } from '../../contract/intent/reclaimableSpace.ts';
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
+import { about, explain, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import { isRecentlyVerified } from '../../domain/states/backupStates.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { formatGuestTitle } from '../changes/planText.ts';

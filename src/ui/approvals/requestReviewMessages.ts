@@ -1,4 +1,4 @@
-import { defineFindings, losesData, outage, weakens } from '../../contract/findingCatalog.ts';
+import { defineFindings, losesData, outage, weakens } from '../../contract/operate/findingCatalog.ts';
 
 /** Texts of the page that confirms a request. The buttons are named after the actions. */
 export const requestReviewMessages = defineFindings('requestReview', {

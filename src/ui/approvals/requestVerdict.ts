@@ -10,7 +10,7 @@ import {
 } from '../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import { findExcludedDisks } from '../../contract/model/guests/excludedDisks.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { approvalRequestState } from '../changes/approvalRequestStates.ts';
 import { disksOf } from '../changes/disksText.ts';
 import { actionMessagesOf, dataLossWarning, withSnapshot } from '../changes/requestActions.ts';

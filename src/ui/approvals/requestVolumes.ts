@@ -2,7 +2,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { ApprovalRequest, RequestComparison } from '../../contract/intent/approvalRequest.ts';
 import type { ConfirmationPreview } from '../../contract/intent/guestConfirmation.ts';
 import type { RetentionSummary } from '../../contract/intent/jobChange.ts';
-import type { PageBlock } from '../../contract/page.ts';
+import type { PageBlock } from '../../contract/pages/page.ts';
 import { confirmationRequestMessages } from '../changes/confirmationRequestMessages.ts';
 import { lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';

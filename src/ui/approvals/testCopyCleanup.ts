@@ -1,13 +1,13 @@
 import { formatNameList } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { IntentClient } from '../../client/intentClient.ts';
-import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import {
   type ApprovalRequest,
   type RequestComparison,
   volumeInUse,
   volumeUseUnknown,
 } from '../../contract/intent/approvalRequest.ts';
+import { about, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import { actorName } from '../../domain/text/actorName.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { permissionFor } from '../changes/approvalRequestStates.ts';

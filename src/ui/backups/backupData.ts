@@ -1,9 +1,9 @@
 import { formatDayAndTime, utcOffsetMinutes } from '../../base/formatTime.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { FleetBackups, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { BackupServer, BackupServers } from '../../contract/model/storage/backupServer.ts';
-import { routes } from '../../contract/routes.ts';
 import { backupTotals, isTemplateWithoutJob } from '../../domain/backups/backupHealth.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

@@ -2,7 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { formatDay, formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupServer, Datastore } from '../../contract/model/storage/backupServer.ts';
-import type { Line, ListRow, PageBlock, Span } from '../../contract/page.ts';
+import type { Line, ListRow, PageBlock, Span } from '../../contract/pages/page.ts';
 import {
   backupServerState,
   datastoreState,

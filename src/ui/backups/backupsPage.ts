@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { Line, PageBlock, PageInput, Tile } from '../../contract/page.ts';
-import type { ActionMenu } from '../../contract/pageElements.ts';
+import type { Line, PageBlock, PageInput, Tile } from '../../contract/pages/page.ts';
+import type { ActionMenu } from '../../contract/pages/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import {
   type BackupTotals,

@@ -4,7 +4,7 @@ import { groupBy } from '../../base/groupBy.ts';
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import type { Line, ListColumn, ListRow, PageBlock, Span, StatusMarker } from '../../contract/page.ts';
+import type { Line, ListColumn, ListRow, PageBlock, Span, StatusMarker } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import {
   backupHealthState,

@@ -1,5 +1,5 @@
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { backupJobButtons } from '../../domain/alarms/rules/backupJobButtons.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { supportsRemedies, supportsRetention } from '../../domain/model/writePermissions.ts';

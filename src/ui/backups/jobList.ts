@@ -1,5 +1,5 @@
-import type { Line, PageBlock } from '../../contract/page.ts';
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Line, PageBlock } from '../../contract/pages/page.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupJobTable } from '../capacity/backupJobTable.ts';
 

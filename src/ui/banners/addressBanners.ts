@@ -1,6 +1,6 @@
 import type { ClusterEndpoint } from '../../contract/model/cluster.ts';
 import type { FleetErrorCode } from '../../contract/model/fleetError.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { banner } from '../../domain/alarms/bannerBuilders.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';

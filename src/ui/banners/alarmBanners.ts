@@ -1,4 +1,4 @@
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { timedText } from '../../contract/timedText.ts';
 import { type Alarm, severityOf } from '../../domain/alarms/alarm.ts';
 import { isOutage } from '../../domain/alarms/alarmCauses.ts';

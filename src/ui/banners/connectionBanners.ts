@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
-import type { Banner } from '../../contract/pageElements.ts';
-import { minHaRoutesVersion } from '../../contract/version.ts';
+import { minHaRoutesVersion } from '../../contract/http/version.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { connectionButton, haSummaryRoute } from '../../domain/alarms/bannerBuilders.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -3,7 +3,7 @@ import type { Cluster, SectionName } from '../../contract/model/cluster.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { MissingPrivilege } from '../../contract/model/missingPrivilege.ts';
 import { sectionNames } from '../../contract/model/sectionNames.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { banner, connectionButton, refreshButton } from '../../domain/alarms/bannerBuilders.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';

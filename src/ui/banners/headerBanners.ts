@@ -1,6 +1,6 @@
 import { deepEqual } from '../../base/deepEqual.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { alarmBanners } from './alarmBanners.ts';

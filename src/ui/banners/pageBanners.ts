@@ -1,4 +1,4 @@
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { AlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,7 +1,7 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { BackupJob } from '../../contract/model/storage/backupStatus.ts';
-import type { TableModel, TableRow } from '../../contract/pageElements.ts';
+import type { TableModel, TableRow } from '../../contract/pages/pageElements.ts';
 import { describeRetention, describeSchedule } from '../../domain/backups/describeJob.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

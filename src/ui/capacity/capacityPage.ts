@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import { monitorsNodes, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { headerBanners } from '../banners/headerBanners.ts';

@@ -1,9 +1,9 @@
 import { formatBytes } from '../../base/format.ts';
-import type { StorageForecasts } from '../../contract/attentionRoutes.ts';
+import type { StorageForecasts } from '../../contract/alarms/attentionRoutes.ts';
 import { freeBytesOf } from '../../contract/model/storage/storageRisk.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
-import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
+import type { Cell, TableModel, TableRow } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import {

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import { type DiskHealth, wornOutPercent } from '../../contract/model/storage/diskHealth.ts';
 import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
-import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
+import type { Cell, TableModel, TableRow } from '../../contract/pages/pageElements.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -1,4 +1,4 @@
-import { attentionRoutes, type StorageForecasts } from '../../contract/attentionRoutes.ts';
+import { attentionRoutes, type StorageForecasts } from '../../contract/alarms/attentionRoutes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { ServerReads } from '../pages/serverReads.ts';

@@ -1,5 +1,5 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 import type { Usage } from '../../domain/fleet/clusterCapacity.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { memoryHeadroom } from '../../domain/fleet/memoryHeadroom.ts';

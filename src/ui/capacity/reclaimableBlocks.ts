@@ -2,7 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestTitle } from '../../contract/guestName.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
-import type { Block, ListColumn } from '../../contract/page.ts';
+import type { Block, ListColumn } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';

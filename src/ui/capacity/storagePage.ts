@@ -1,14 +1,14 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
 import { longTimeoutMs } from '../../client/apiCaller.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { intentRoutes } from '../../contract/intent/intentRoutes.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { StorageDetail, StorageUsage } from '../../contract/model/storage/storageDetail.ts';
-import type { Block, PageBlock, PageInput } from '../../contract/page.ts';
-import type { Fact } from '../../contract/pageElements.ts';
-import { routes } from '../../contract/routes.ts';
+import type { Block, PageBlock, PageInput } from '../../contract/pages/page.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

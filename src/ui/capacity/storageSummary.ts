@@ -1,7 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import type { StorageDetail, StorageUsage } from '../../contract/model/storage/storageDetail.ts';
 import type { StorageForecast } from '../../contract/model/storage/storageForecast.ts';
-import type { PageBlock, SharesBlock, Tile } from '../../contract/page.ts';
+import type { PageBlock, SharesBlock, Tile } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { tiles } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';

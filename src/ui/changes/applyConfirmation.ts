@@ -1,9 +1,9 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
-import type { Finding } from '../../contract/finding.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import { enableWritesPhrase } from '../../contract/intent/settings.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
 import { previewMessages } from '../preview/previewMessages.ts';
 import { sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';
 import type { Review } from '../preview/review.ts';

@@ -2,7 +2,7 @@ import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import { maxSteps } from '../../contract/operate/operationRoutes.ts';
-import type { ActionButton, PageAction, TableModel, TableRow } from '../../contract/pageElements.ts';
+import type { ActionButton, PageAction, TableModel, TableRow } from '../../contract/pages/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';

@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
-import type { LineFact } from '../../contract/page.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { LineFact } from '../../contract/pages/page.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import { hasLostQuorum } from '../../domain/effective/quorumLoss.ts';
 import { selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
 import type { Ceph } from '../../contract/model/storage/ceph.ts';
-import type { Block, ListColumn, ListRow, PageBlock } from '../../contract/page.ts';
+import type { Block, ListColumn, ListRow, PageBlock } from '../../contract/pages/page.ts';
 import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { cephStateMessages } from '../../domain/states/cephStateMessages.ts';

@@ -1,7 +1,7 @@
 import { compareNatural } from '../../base/text.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
-import type { ChoicesBlock, PageHead, Span } from '../../contract/page.ts';
-import type { ActionButton, ActionMenu, Banner } from '../../contract/pageElements.ts';
+import type { ChoicesBlock, PageHead, Span } from '../../contract/pages/page.ts';
+import type { ActionButton, ActionMenu, Banner } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { nodeAlarmMessages } from '../../domain/alarms/rules/nodeAlarmMessages.ts';
 import { failoverProgress } from '../../domain/effective/failoverProgress.ts';

@@ -1,8 +1,8 @@
 import { formatPercent } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { NodeLoadPoint } from '../../contract/model/nodeDetail.ts';
-import type { PageBlock, Tile } from '../../contract/page.ts';
-import { routes } from '../../contract/routes.ts';
+import type { PageBlock, Tile } from '../../contract/pages/page.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import type { PageServices } from '../pages/pageController.ts';
 import { PagePoller } from '../pages/pagePoller.ts';

@@ -1,5 +1,5 @@
 import { toDisposable } from '../../base/lifecycle.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { connectingContent } from '../banners/connectingContent.ts';
 import { GuestTable } from '../guestTable/guestTable.ts';
 import { HaTab } from '../haStatus/haTab.ts';

@@ -1,5 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import type { ClusterEntry, ModelChange } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterContext } from '../../domain/model/clusterContext.ts';
 import type { ContentBlock } from '../pages/pageController.ts';

@@ -1,6 +1,6 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { capitalize } from '../../base/text.ts';
-import type { Line, Span, Tile } from '../../contract/page.ts';
+import type { Line, Span, Tile } from '../../contract/pages/page.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import { displayedTally } from '../../domain/effective/displayedState.ts';

@@ -1,4 +1,4 @@
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { linkTo } from '../pages/blocks.ts';

@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import { jobsWithProblems } from '../../contract/model/replicationOf.ts';
 import type { DelayedReplication } from '../../contract/model/storage/replication.ts';
 import { formatReplicationError } from '../../contract/model/storage/replicationError.ts';
-import type { Block, ListRow, PageBlock } from '../../contract/page.ts';
+import type { Block, ListRow, PageBlock } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
-import type { ConsoleRequest } from '../../contract/consoles.ts';
 import { guestTitle } from '../../contract/guestName.ts';
+import type { ConsoleRequest } from '../../contract/operate/consoles.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -3,7 +3,7 @@ import type { Logger } from '../../base/logger.ts';
 import { plainText } from '../../base/text.ts';
 import type { ConsoleSession } from '../../client/consoleClient.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
-import { type HostToScreenMessage, screenToHostSchema } from '../../contract/screen.ts';
+import { type HostToScreenMessage, screenToHostSchema } from '../../contract/pages/screen.ts';
 import type { ConsoleOpener } from './consoleOpener.ts';
 
 export interface ScreenServices {

@@ -1,7 +1,7 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { DataLoss } from '../../contract/model/storage/dataLoss.ts';
-import { routes } from '../../contract/routes.ts';
 import { connectivityAlarmMessages } from '../../domain/alarms/rules/connectivityAlarmMessages.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';

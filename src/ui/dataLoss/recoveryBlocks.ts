@@ -1,7 +1,7 @@
 import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { DataLoss, GuestLoss } from '../../contract/model/storage/dataLoss.ts';
-import type { Block, ListBlock, PageBlock } from '../../contract/page.ts';
+import type { Block, ListBlock, PageBlock } from '../../contract/pages/page.ts';
 import { attachCommand } from '../../domain/backups/attachCommand.ts';
 import { lossState } from '../../domain/backups/lossStates.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';

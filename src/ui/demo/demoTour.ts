@@ -1,4 +1,4 @@
-import type { PageBlock, Span } from '../../contract/page.ts';
+import type { PageBlock, Span } from '../../contract/pages/page.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { text } from '../pages/blocks.ts';
 import { tourCluster } from './demoSetup.ts';

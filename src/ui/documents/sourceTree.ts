@@ -12,8 +12,8 @@ import {
   type YAMLError,
 } from 'yaml';
 import { plainText } from '../../base/text.ts';
-import { findPasteArtifacts } from '../../contract/pastedText.ts';
-import { findExceededLimit, maxYamlItems } from '../../contract/yamlLimits.ts';
+import { findPasteArtifacts } from '../../contract/schemas/pastedText.ts';
+import { findExceededLimit, maxYamlItems } from '../../contract/schemas/yamlLimits.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { formatPropertyString, parsePropertyString } from '../../base/propertyString.ts';
-import { maxFieldLength } from '../../contract/fieldLength.ts';
-import type { FormField } from '../../contract/form.ts';
 import type { GuestSettings } from '../../contract/intent/guidedChanges.ts';
 import { type GuestOption, guestOptions } from '../../contract/intent/options/guestOptions.ts';
 import type { OptionValue } from '../../contract/intent/options/optionCodecs.ts';
+import { maxFieldLength } from '../../contract/pages/fieldLength.ts';
+import type { FormField } from '../../contract/pages/form.ts';
 import type { FormFields, InputParser } from '../forms/formFields.ts';
 import { creationMessages } from './creationMessages.ts';
 import { draftMessages } from './draftMessages.ts';

@@ -1,5 +1,5 @@
-import type { Span } from '../../contract/page.ts';
-import type { ActionButton, EditableSetting } from '../../contract/pageElements.ts';
+import type { Span } from '../../contract/pages/page.ts';
+import type { ActionButton, EditableSetting } from '../../contract/pages/pageElements.ts';
 import { editMessages as messages } from './editMessages.ts';
 
 /** Links and buttons for editing a guest's settings. */

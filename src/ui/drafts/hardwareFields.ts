@@ -2,7 +2,6 @@ import { cdMedium } from '../../base/cdDrive.ts';
 import { parseDisk } from '../../base/guestDisk.ts';
 import { parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { FormField } from '../../contract/form.ts';
 import { type DevicePayload, maxDiskGib } from '../../contract/intent/guestPayload.ts';
 import type {
   CreationSources,
@@ -11,6 +10,7 @@ import type {
   NodeResources,
 } from '../../contract/intent/guidedChanges.ts';
 import { bootDevicePattern } from '../../contract/intent/options/valueSchemas.ts';
+import type { FormField } from '../../contract/pages/form.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';
 import type { FormFields, InputParser } from '../forms/formFields.ts';
 import { hardwareMessages } from '../hardware/hardwareMessages.ts';

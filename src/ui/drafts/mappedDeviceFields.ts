@@ -1,8 +1,8 @@
 import { formatPropertyString, parsePropertyString } from '../../base/propertyString.ts';
 import { plainText } from '../../base/text.ts';
-import type { FormField } from '../../contract/form.ts';
 import type { GuestSettings, NodeResources } from '../../contract/intent/guidedChanges.ts';
 import { type GuestOption, guestOptions } from '../../contract/intent/options/guestOptions.ts';
+import type { FormField } from '../../contract/pages/form.ts';
 import type { FormFields } from '../forms/formFields.ts';
 import { creationMessages } from './creationMessages.ts';
 import { editMessages as messages } from './editMessages.ts';

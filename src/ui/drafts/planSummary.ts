@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { Block, Line } from '../../contract/page.ts';
+import type { Block, Line } from '../../contract/pages/page.ts';
 import { formatGuestTitle } from '../changes/planText.ts';
 import { hardwareMessages } from '../hardware/hardwareMessages.ts';
 import { text } from '../pages/blocks.ts';

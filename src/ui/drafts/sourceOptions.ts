@@ -1,9 +1,9 @@
 import { formatBytes, formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { storageOfVolume } from '../../base/volumeId.ts';
-import type { FormOption } from '../../contract/form.ts';
 import type { CreationSource } from '../../contract/intent/guidedChanges.ts';
 import type { OptionChoice } from '../../contract/operate/optionChoices.ts';
+import type { FormOption } from '../../contract/pages/form.ts';
 import { creationMessages as messages } from './creationMessages.ts';
 
 /** Converts the sources, nodes and storages that a server lists to the options of a form. */

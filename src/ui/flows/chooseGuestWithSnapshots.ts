@@ -1,5 +1,5 @@
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
-import { routes } from '../../contract/routes.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { availabilityMessages } from '../operations/availabilityMessages.ts';
 import { rejection } from '../operations/operationChecks.ts';

@@ -1,4 +1,4 @@
-import { type PresetOptions, presetOptionsSchema } from '../../contract/pageElements.ts';
+import { type PresetOptions, presetOptionsSchema } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 
 /** Returns the ID of the record that a command was invoked on, or `null` if the model does not contain it. */

@@ -1,5 +1,5 @@
-import { type ConfirmationBlock, confirmationInputs } from '../../contract/changePreview.ts';
-import type { PageInput } from '../../contract/page.ts';
+import { type ConfirmationBlock, confirmationInputs } from '../../contract/pages/changePreview.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController } from '../pages/pageController.ts';
 import type { Review } from '../preview/review.ts';

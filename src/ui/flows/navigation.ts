@@ -1,6 +1,6 @@
 import type { CommandId } from '../../contract/commandIds.ts';
-import { navigationInput } from '../../contract/navigationInputs.ts';
-import type { PageHead } from '../../contract/page.ts';
+import { navigationInput } from '../../contract/pages/navigationInputs.ts';
+import type { PageHead } from '../../contract/pages/page.ts';
 import { isSingleHost, showsOnlyGuests } from '../../domain/summary/fleetShape.ts';
 import { activityMessages } from '../activity/activityMessages.ts';
 import { pendingDecisionCount } from '../approvals/approvalRequestRows.ts';

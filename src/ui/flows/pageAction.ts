@@ -1,8 +1,8 @@
 import type { CommandId } from '../../contract/commandIds.ts';
 import { maxJournalTimeMs } from '../../contract/model/nodeJournal.ts';
 import { operations } from '../../contract/operate/operations.ts';
-import type { PageInput } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import { toTaskReference } from '../../domain/model/taskReference.ts';
 import { guestEdits } from '../drafts/editActions.ts';
 import { guestsViewOf } from '../guestTable/guestsPage.ts';

@@ -1,7 +1,7 @@
 import { utcOffsetMinutes } from '../../base/formatTime.ts';
 import { toFleetError } from '../../client/clientError.ts';
 import type { FleetConnection } from '../../client/connection.ts';
-import { routes } from '../../contract/routes.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import { formatFleetError } from '../../domain/text/errorText.ts';
 import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';

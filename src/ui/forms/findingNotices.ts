@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { Finding } from '../../contract/finding.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
 import { addsToSummary, isWarningFinding } from '../preview/toPreview.ts';
 import type { PlanNotice } from './form.ts';
 

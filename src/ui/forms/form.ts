@@ -1,8 +1,8 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { Finding } from '../../contract/finding.ts';
-import type { FormNotice } from '../../contract/form.ts';
-import type { Block } from '../../contract/page.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
+import type { FormNotice } from '../../contract/pages/form.ts';
+import type { Block } from '../../contract/pages/page.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import type { FormFields } from './formFields.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { findingKey } from '../../contract/finding.ts';
-import { type FormField, noticeIcons } from '../../contract/form.ts';
-import type { Block, FormBlock, Span } from '../../contract/page.ts';
-import type { ActionButton, Banner } from '../../contract/pageElements.ts';
+import { findingKey } from '../../contract/operate/finding.ts';
+import { type FormField, noticeIcons } from '../../contract/pages/form.ts';
+import type { Block, FormBlock, Span } from '../../contract/pages/page.ts';
+import type { ActionButton, Banner } from '../../contract/pages/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { lines, pageButton, text, verdictBanner } from '../pages/blocks.ts';

@@ -1,6 +1,6 @@
 import { redactFreeText } from '../../base/redactFreeText.ts';
 import { plainText } from '../../base/text.ts';
-import type { FormField, FormOption, FormSection } from '../../contract/form.ts';
+import type { FormField, FormOption, FormSection } from '../../contract/pages/form.ts';
 import type { FormDraft } from './formDrafts.ts';
 import { formMessages as messages } from './formMessages.ts';
 

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
-import { fieldInputPrefix } from '../../contract/form.ts';
-import type { PageInput } from '../../contract/page.ts';
+import { fieldInputPrefix } from '../../contract/pages/form.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { text } from '../pages/blocks.ts';

@@ -1,6 +1,6 @@
 import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { backupJobState, guestBackupState, hasCorruptBackup } from '../../domain/states/backupStates.ts';

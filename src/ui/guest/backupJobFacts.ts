@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { GuestBackupJob, GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { backupHealthState, copyState, placeLabel } from '../../domain/backups/backupHealth.ts';
 import { restoreTestState } from '../../domain/backups/restoreTestState.ts';

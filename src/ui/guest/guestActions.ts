@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { PageHead } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { PageHead } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { pageButton } from '../pages/blocks.ts';
 import { guestPageMessages as messages } from './guestPageMessages.ts';
 

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import type { LoadPoint } from '../../contract/model/guests/guestDetail.ts';
-import type { ChartBlock, PageBlock, Tile } from '../../contract/page.ts';
+import type { ChartBlock, PageBlock, Tile } from '../../contract/pages/page.ts';
 import { tiles } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { GuestPageModel } from './guestModel.ts';

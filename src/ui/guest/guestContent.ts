@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { ChoicesBlock, Span } from '../../contract/page.ts';
+import type { ChoicesBlock, Span } from '../../contract/pages/page.ts';
 import { tagsLink } from '../drafts/editActions.ts';
 import { taskListMessages } from '../history/taskListMessages.ts';
 import { dropdown, tabInput, tabs } from '../pages/blocks.ts';

@@ -4,7 +4,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestSnapshotRow, GuestTask } from '../../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { oldSnapshotDays } from '../../domain/snapshots/removalDate.ts';
 import { stateView } from '../../domain/states/states.ts';

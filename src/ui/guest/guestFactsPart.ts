@@ -3,7 +3,7 @@ import { plainText } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { GuestBackups, GuestFacts, GuestReplication } from '../../contract/model/guests/guestFacts.ts';
 import { formatReplicationError } from '../../contract/model/storage/replicationError.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { dataProtectionAlarmMessages } from '../../domain/alarms/rules/dataProtectionAlarmMessages.ts';
 import {

@@ -2,7 +2,7 @@ import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
 import type { HaResource, HaRule } from '../../contract/model/placement.ts';
-import type { Cell, Fact, PageAction } from '../../contract/pageElements.ts';
+import type { Cell, Fact, PageAction } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { chooseRecovery } from '../../domain/effective/chooseRecovery.ts';
 import { displayedResourceState, displayedState } from '../../domain/effective/displayedState.ts';

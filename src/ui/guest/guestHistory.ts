@@ -1,5 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { historyPageKey } from '../history/historyFilter.ts';
 import { openHistoryPage } from '../history/historyPage.ts';
 import { bannerBlock } from '../pages/blocks.ts';

@@ -1,8 +1,8 @@
 import type { GuestSnapshotRow, LoadPoint } from '../../contract/model/guests/guestDetail.ts';
 import type { GuestBackups, GuestReplication } from '../../contract/model/guests/guestFacts.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import type { Line, ListBlock, PageHead, Span } from '../../contract/page.ts';
-import type { Fact, PageAction } from '../../contract/pageElements.ts';
+import type { Line, ListBlock, PageHead, Span } from '../../contract/pages/page.ts';
+import type { Fact, PageAction } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { HardwareRow } from '../hardware/guestHardware.ts';
 import type { PageStatus } from '../pages/pageController.ts';

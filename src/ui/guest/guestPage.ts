@@ -1,12 +1,12 @@
 import type * as z from 'zod';
 import { toFleetError } from '../../client/clientError.ts';
+import { routes } from '../../contract/fleet/routes.ts';
+import type { Route } from '../../contract/http/routeDefinition.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestBackups, GuestFacts } from '../../contract/model/guests/guestFacts.ts';
 import { type LoadTimeframe, loadTimeframes } from '../../contract/model/loadTimeframe.ts';
-import type { PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
-import type { Route } from '../../contract/routeDefinition.ts';
-import { routes } from '../../contract/routes.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { orAsRoot } from '../../domain/fixes/replicationFix.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';

@@ -1,5 +1,5 @@
-import type { Block, PageBlock, Span } from '../../contract/page.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Block, PageBlock, Span } from '../../contract/pages/page.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import { isProblemTone, withLabel, worstState } from '../../domain/states/states.ts';
 import { buttons, columns, section, text, timeframeDropdown } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';

@@ -1,8 +1,8 @@
 import { formatBytes } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import type { Block, Line, ListBlock, PageBlock, Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { Block, Line, ListBlock, PageBlock, Span } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { confirmGuestMessages } from '../../domain/alarms/rules/confirmGuestMessages.ts';
 import { backupVerdictState } from '../../domain/states/backupStates.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -6,7 +6,7 @@ import type { FleetError } from '../../contract/model/fleetError.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { GuestDetail } from '../../contract/model/guests/guestDetail.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
-import type { Banner, Fact } from '../../contract/pageElements.ts';
+import type { Banner, Fact } from '../../contract/pages/pageElements.ts';
 import { errorBanner } from '../../domain/alarms/bannerBuilders.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';

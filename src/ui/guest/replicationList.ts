@@ -1,8 +1,8 @@
 import type { GuestReplication } from '../../contract/model/guests/guestFacts.ts';
 import { defaultReplicationSchedule } from '../../contract/model/storage/replicationSchedule.ts';
 import type { GuestOperation } from '../../contract/operate/guest/guestOperations.ts';
-import type { ListBlock, Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ListBlock, Span } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -2,7 +2,7 @@ import { formatAge, formatBytes, formatNameList, formatPercent } from '../../bas
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
-import type { GridCell, Span } from '../../contract/page.ts';
+import type { GridCell, Span } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { hasOldSnapshot } from '../../domain/queries/guestFacets.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';

@@ -1,6 +1,6 @@
-import { type ColumnPriority, priorityWidthsEm } from '../../contract/columnPriority.ts';
-import type { GridColumn } from '../../contract/grid.ts';
-import type { GridCell } from '../../contract/page.ts';
+import { type ColumnPriority, priorityWidthsEm } from '../../contract/pages/columnPriority.ts';
+import type { GridColumn } from '../../contract/pages/grid.ts';
+import type { GridCell } from '../../contract/pages/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';

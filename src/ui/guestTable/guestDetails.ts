@@ -1,8 +1,8 @@
 import { KeyedQueue } from '../../base/keyedQueue.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { GuestUsage } from '../../contract/model/guests/guestUsage.ts';
-import { routes } from '../../contract/routes.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';

@@ -1,7 +1,7 @@
 import { delay } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
-import type { Line } from '../../contract/page.ts';
+import type { Line } from '../../contract/pages/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import type { PageServices } from '../pages/pageController.ts';

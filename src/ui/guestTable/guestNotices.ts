@@ -1,6 +1,6 @@
 import { formatAge } from '../../base/format.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { Line } from '../../contract/page.ts';
+import type { Line } from '../../contract/pages/page.ts';
 import { downGuestMessages, quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';
 import { outagesWithoutQuorum } from '../../domain/effective/quorumLoss.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';

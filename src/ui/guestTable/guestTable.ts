@@ -1,10 +1,10 @@
 import { formatCount } from '../../base/format.ts';
 import { type Disposable, DisposableStore } from '../../base/lifecycle.ts';
 import { ToggledSubscription } from '../../base/toggledSubscription.ts';
-import type { GridInput } from '../../contract/grid.ts';
 import { guestTitle } from '../../contract/guestName.ts';
-import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { GridInput } from '../../contract/pages/grid.ts';
+import type { GridBlock, Line, PageBlock, PageInput, Span, ToolbarBlock } from '../../contract/pages/page.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import { explainUnknownFilter } from '../../domain/queries/filters.ts';
 import { isProblemTone, worstState } from '../../domain/states/states.ts';
 import { areBackupsHidden } from '../../domain/summary/countBackups.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { allClusters } from '../../domain/fleet/clusterNames.ts';
 import { headerBanners } from '../banners/headerBanners.ts';
 import { BasePage } from '../pages/basePage.ts';

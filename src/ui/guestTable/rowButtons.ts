@@ -1,6 +1,6 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { declarationOf } from '../../contract/operate/guest/guestOperations.ts';
-import type { RowButton } from '../../contract/page.ts';
+import type { RowButton } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { checkedButton } from '../operations/operationButtons.ts';
 import { inapplicableReason } from '../operations/operationChecks.ts';

@@ -1,5 +1,5 @@
 import { operations } from '../../contract/operate/operations.ts';
-import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
+import type { ActionButton, ActionMenu } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { offersHa } from '../../domain/summary/fleetShape.ts';
 import { operationButton } from '../../domain/text/operationButtons.ts';

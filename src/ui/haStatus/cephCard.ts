@@ -1,5 +1,5 @@
 import type { Ceph, CephPool } from '../../contract/model/storage/ceph.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isBlockedWithoutQuorum } from '../../domain/effective/cephStorageState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

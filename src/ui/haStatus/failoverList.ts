@@ -1,7 +1,7 @@
 import { formatCoarseDuration } from '../../base/format.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { plainText } from '../../base/text.ts';
-import type { Line, ListRow, PageBlock, Span, StatusMarker } from '../../contract/page.ts';
+import type { Line, ListRow, PageBlock, Span, StatusMarker } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import {

@@ -1,4 +1,4 @@
-import type { PageAction, TableModel, TablePatch, TableRow } from '../../contract/pageElements.ts';
+import type { PageAction, TableModel, TablePatch, TableRow } from '../../contract/pages/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone } from '../../domain/states/states.ts';

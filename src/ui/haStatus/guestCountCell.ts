@@ -1,4 +1,4 @@
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
 import { commonMessages } from '../text/commonMessages.ts';

@@ -1,6 +1,6 @@
 import { capitalize } from '../../base/text.ts';
-import type { LineFact, SectionBlock } from '../../contract/page.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { LineFact, SectionBlock } from '../../contract/pages/page.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedState, displayedTally } from '../../domain/effective/displayedState.ts';
 import { quorumLossMessages } from '../../domain/effective/displayedStateMessages.ts';

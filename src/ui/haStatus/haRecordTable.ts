@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { TableModel, TablePatch, TableRow } from '../../contract/pageElements.ts';
+import type { TableModel, TablePatch, TableRow } from '../../contract/pages/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedHealth, displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

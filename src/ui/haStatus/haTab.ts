@@ -1,4 +1,4 @@
-import type { PageBlock, PageInput, SectionBlock, Span } from '../../contract/page.ts';
+import type { PageBlock, PageInput, SectionBlock, Span } from '../../contract/pages/page.ts';
 import { failoverProgress } from '../../domain/effective/failoverProgress.ts';
 import { masterTakeoverState } from '../../domain/effective/masterTakeover.ts';
 import type { FleetModel, ModelChange } from '../../domain/fleet/fleetModel.ts';

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { failoverMilestones, failoverOf } from '../../domain/alarms/rules/failover.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,4 +1,4 @@
-import type { Column, TableRow } from '../../contract/pageElements.ts';
+import type { Column, TableRow } from '../../contract/pages/pageElements.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import { displayedResourceState, displayedState } from '../../domain/effective/displayedState.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { differsFromRequested, requestedStateOf } from '../../domain/states/haResourceStates.ts';
 import { reportedFailback } from '../../ha/prediction/reportedFailback.ts';

@@ -1,4 +1,4 @@
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 import { type ClusterContext, hasCurrentQuorum } from '../../domain/model/clusterContext.ts';
 import { formatVoteCounts } from '../../domain/states/quorumStates.ts';
 import { failoverMessages as messages } from './failoverMessages.ts';

@@ -5,7 +5,7 @@ import { type GuestDisk, parseDisk } from '../../base/guestDisk.ts';
 import { type PropertyString, parseFlag, parsePropertyString } from '../../base/propertyString.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { EditableSetting } from '../../contract/pageElements.ts';
+import type { EditableSetting } from '../../contract/pages/pageElements.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { hardwareMessages as messages } from './hardwareMessages.ts';
 

@@ -5,7 +5,7 @@ import { fleetError } from '../../contract/model/createFleetError.ts';
 import { fleetErrorCodeSchema } from '../../contract/model/fleetError.ts';
 import { pollingEventName, recordingStartSubject } from '../../contract/model/fleetEvent.ts';
 import type { HistoryEntry, HistoryKind } from '../../contract/model/history.ts';
-import type { Cell, PageAction, TableRow } from '../../contract/pageElements.ts';
+import type { Cell, PageAction, TableRow } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { fromWire } from '../../contract/wireNames.ts';
 import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';

@@ -2,8 +2,8 @@ import { backupJobPrefix, pollingEventName, requestedStatePrefix } from '../../c
 import { explainsStop, type StoppingTask } from '../../contract/model/guests/unexpectedStop.ts';
 import type { HistoryEntry } from '../../contract/model/history.ts';
 import { historyKinds } from '../../contract/model/history.ts';
-import type { ListBlock } from '../../contract/page.ts';
-import type { Column, PageAction, TableModel } from '../../contract/pageElements.ts';
+import type { ListBlock } from '../../contract/pages/page.ts';
+import type { Column, PageAction, TableModel } from '../../contract/pages/pageElements.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { toFleetId } from '../../domain/model/fleetIds.ts';

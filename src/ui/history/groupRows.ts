@@ -1,6 +1,6 @@
 import { formatDuration } from '../../base/format.ts';
 import type { HistoryEntry } from '../../contract/model/history.ts';
-import type { TableRow } from '../../contract/pageElements.ts';
+import type { TableRow } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { whoText } from './changeText.ts';

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type HistoryKind, historyKinds } from '../../contract/model/history.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { activeRunRows } from '../activity/activityRows.ts';
 import { ChangeList } from '../activity/changeList.ts';
 import { watchBanners } from '../banners/headerBanners.ts';

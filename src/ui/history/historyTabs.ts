@@ -1,5 +1,5 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { activityRows } from '../activity/activityRows.ts';
 import { ChangeList } from '../activity/changeList.ts';
 import { openAlarmsPage } from '../alarms/alarmsPage.ts';

@@ -1,9 +1,9 @@
 import { formatNameList } from '../../base/format.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { compareNatural, plainText, toSentence } from '../../base/text.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { FailedTasks } from '../../contract/model/failedTasks.ts';
-import type { Block, ChoicesBlock, PageBlock, PageInput } from '../../contract/page.ts';
-import { routes } from '../../contract/routes.ts';
+import type { Block, ChoicesBlock, PageBlock, PageInput } from '../../contract/pages/page.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';

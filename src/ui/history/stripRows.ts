@@ -2,7 +2,7 @@ import { compareNatural, plainText } from '../../base/text.ts';
 import { guestTitle } from '../../contract/guestName.ts';
 import { pollingEventName } from '../../contract/model/fleetEvent.ts';
 import type { HistoryEntry } from '../../contract/model/history.ts';
-import type { Strip } from '../../contract/page.ts';
+import type { Strip } from '../../contract/pages/page.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { frozenCodes } from '../../domain/effective/downGuests.ts';

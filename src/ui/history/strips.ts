@@ -1,5 +1,5 @@
 import type { HistoryEntry } from '../../contract/model/history.ts';
-import type { StripSegment } from '../../contract/page.ts';
+import type { StripSegment } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { historyPageMessages } from './historyPageMessages.ts';

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { GuestTask } from '../../contract/model/guests/guestDetail.ts';
-import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
+import type { Line, ListBlock, ListColumn } from '../../contract/pages/page.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';

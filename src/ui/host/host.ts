@@ -3,7 +3,7 @@ import type { ConsoleSession } from '../../client/consoleClient.ts';
 import type { LocalFile } from '../../client/localFile.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import type { ConsoleOpener, TerminalOptions } from '../consoles/consoleOpener.ts';
 import type { DraftStorage } from '../forms/formDrafts.ts';

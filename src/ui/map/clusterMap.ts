@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
-import { isCrowded, type MapBlock, type MapNode } from '../../contract/clusterMap.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
+import { isCrowded, type MapBlock, type MapNode } from '../../contract/pages/clusterMap.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
-import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { ResourceOutcome, TargetNode } from '../../contract/model/whatIf.ts';
 import type { HaMove } from '../../contract/operate/consequences.ts';
+import type { MapBlock } from '../../contract/pages/clusterMap.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { stateView } from '../../domain/states/states.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
-import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
 import type { ResourceOutcome } from '../../contract/model/whatIf.ts';
+import type { MapBlock } from '../../contract/pages/clusterMap.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -1,5 +1,5 @@
 import type { TargetNode } from '../../contract/model/whatIf.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 
 /** What a map shows on top of the cluster's current state. */

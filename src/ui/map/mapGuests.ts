@@ -1,9 +1,9 @@
 import { formatBytes } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import { isCrowded, type MapGuest, type MapNode } from '../../contract/clusterMap.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { mayBeTestCopy } from '../../contract/model/guests/testCopy.ts';
+import { isCrowded, type MapGuest, type MapNode } from '../../contract/pages/clusterMap.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';

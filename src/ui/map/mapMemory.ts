@@ -1,9 +1,9 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
-import type { MapMemory } from '../../contract/clusterMap.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
 import type { TargetNode } from '../../contract/model/whatIf.ts';
+import type { MapMemory } from '../../contract/pages/clusterMap.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';
 import { nodeMemoryTone, usageTone } from '../pages/usageSpans.ts';

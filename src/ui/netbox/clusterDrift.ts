@@ -1,4 +1,4 @@
-import type { NetBoxOrphan, NetBoxPossibleMatch, NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxOrphan, NetBoxPossibleMatch, NetBoxReport } from '../../contract/netbox/netboxReport.ts';
 import { changesBySubject, describeDrift, topLevelKinds } from './driftText.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 

@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
-import type { NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxReport } from '../../contract/netbox/netboxReport.ts';
 import { driftByCluster } from './clusterDrift.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { NetBoxChange, NetBoxReport } from '../../contract/netboxReport.ts';
+import type { NetBoxChange, NetBoxReport } from '../../contract/netbox/netboxReport.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Describes and groups the changes in a NetBox report. */

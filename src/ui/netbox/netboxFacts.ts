@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { netboxFactMessages } from './netboxViewMessages.ts';

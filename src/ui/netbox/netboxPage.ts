@@ -1,9 +1,9 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestTitle } from '../../contract/guestName.ts';
-import type { NetBoxReport } from '../../contract/netboxReport.ts';
-import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { NetBoxReport } from '../../contract/netbox/netboxReport.ts';
+import type { Line, ListRow, PageBlock, PageInput, Span } from '../../contract/pages/page.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import { notReportedState } from '../../domain/states/states.ts';
 import { BasePage } from '../pages/basePage.ts';
 import { lines, pageButton, section, text } from '../pages/blocks.ts';

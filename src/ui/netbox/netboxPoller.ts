@@ -1,7 +1,7 @@
 import type { NetBoxClient } from '../../client/netboxClient.ts';
-import type { NetBoxObject } from '../../contract/netboxObjects.ts';
-import type { NetBoxReport } from '../../contract/netboxReport.ts';
-import type { NetBoxState, NetBoxUpdate } from '../../contract/netboxRoutes.ts';
+import type { NetBoxObject } from '../../contract/netbox/netboxObjects.ts';
+import type { NetBoxReport } from '../../contract/netbox/netboxReport.ts';
+import type { NetBoxState, NetBoxUpdate } from '../../contract/netbox/netboxRoutes.ts';
 import { formatIntentError } from '../changes/intentErrors.ts';
 import { type PolledServer, ServerPoller } from '../polling/serverPoller.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';

@@ -1,5 +1,5 @@
 import { plainText } from '../../base/text.ts';
-import type { NetBoxChange, NetBoxOrphan, NetBoxPossibleMatch } from '../../contract/netboxReport.ts';
+import type { NetBoxChange, NetBoxOrphan, NetBoxPossibleMatch } from '../../contract/netbox/netboxReport.ts';
 import { netboxViewMessages } from './netboxViewMessages.ts';
 
 /** Describes the effects of adopting or deleting a NetBox object. */

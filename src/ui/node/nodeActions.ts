@@ -1,7 +1,7 @@
 import type { CommandId } from '../../contract/commandIds.ts';
 import { nodePowerOperationNames } from '../../contract/operate/operations.ts';
-import type { PageHead } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { PageHead } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { isMaintenanceRequested } from '../../domain/states/nodeStates.ts';
 import { drainButton } from '../../domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../changes/changesPoller.ts';

@@ -2,7 +2,7 @@ import { formatBytes, formatPercent } from '../../base/format.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
-import type { ChartBlock, Line, Tile } from '../../contract/page.ts';
+import type { ChartBlock, Line, Tile } from '../../contract/pages/page.ts';
 import { memoryRatio } from '../../domain/states/slownessEvidence.ts';
 import { usageTone } from '../pages/usageSpans.ts';
 import { commonMessages } from '../text/commonMessages.ts';

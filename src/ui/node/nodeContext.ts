@@ -1,7 +1,7 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import type { Block, Line, Span, TextBlock } from '../../contract/page.ts';
+import type { Block, Line, Span, TextBlock } from '../../contract/pages/page.ts';
 import { type StateView, toneRank } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { lastKnownState } from '../../domain/states/states.ts';

@@ -5,7 +5,7 @@ import { wornOutPercent, type ZfsPool } from '../../contract/model/storage/diskH
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
 import { zfsPoolCondition } from '../../contract/model/storage/zfsPoolCondition.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
-import type { Block, Line, PageBlock } from '../../contract/page.ts';
+import type { Block, Line, PageBlock } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';

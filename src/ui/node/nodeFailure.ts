@@ -1,6 +1,6 @@
 import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
-import type { Block, Line, LineFact } from '../../contract/page.ts';
+import type { Block, Line, LineFact } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { snapshotForPrediction } from '../../domain/prediction/modelSnapshot.ts';
 import { downVmids, predictFailure } from '../../domain/prediction/predictFailure.ts';

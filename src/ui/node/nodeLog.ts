@@ -2,7 +2,7 @@ import { formatUtcOffset, utcOffsetMinutes } from '../../base/formatTime.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { defaultJournalLines, type NodeJournal } from '../../contract/model/nodeJournal.ts';
-import type { Block, ListRow, PageInput } from '../../contract/page.ts';
+import type { Block, ListRow, PageInput } from '../../contract/pages/page.ts';
 import { nodeJournalMessages } from '../../domain/text/nodeJournalMessages.ts';
 import {
   formatInZone,

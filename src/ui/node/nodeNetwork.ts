@@ -1,6 +1,6 @@
 import { compareNatural, plainText } from '../../base/text.ts';
 import type { NodeInterface } from '../../contract/model/nodeDetail.ts';
-import type { Block } from '../../contract/page.ts';
+import type { Block } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { loadTimeframes } from '../../contract/model/loadTimeframe.ts';
 import type { WhatIf } from '../../contract/model/whatIf.ts';
-import type { Block, PageBlock, PageInput, Span } from '../../contract/page.ts';
+import type { Block, PageBlock, PageInput, Span } from '../../contract/pages/page.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ModelChange } from '../../domain/fleet/fleetModel.ts';

@@ -1,9 +1,9 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { joinSentences, plainText, toSentence } from '../../base/text.ts';
 import { toFleetError } from '../../client/clientError.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { NodeDetail, NodePartData, NodePartName } from '../../contract/model/nodeDetail.ts';
-import { routes } from '../../contract/routes.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { requestErrorText } from '../pages/dataNotices.ts';
 import type { PageServices } from '../pages/pageController.ts';

@@ -1,6 +1,6 @@
 import { capitalize, compareNatural, plainText } from '../../base/text.ts';
 import type { NodeService } from '../../contract/model/nodeDetail.ts';
-import type { Block } from '../../contract/page.ts';
+import type { Block } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { isProblemTone, notReportedState, stateView } from '../../domain/states/states.ts';
 import { nameText } from '../../domain/text/labels.ts';

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import { levelsOf } from '../../contract/model/usageLevel.ts';
-import type { Block, Line, LineFact, PageBlock } from '../../contract/page.ts';
+import type { Block, Line, LineFact, PageBlock } from '../../contract/pages/page.ts';
 import { countGuestStatesOn, outageCountsOn } from '../../domain/effective/effectiveState.ts';
 import { latestReportSeconds } from '../../domain/model/recordHealth.ts';
 import { lrmState } from '../../domain/states/haStackStates.ts';

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { NodePackage, NodeStatus } from '../../contract/model/nodeDetail.ts';
 import type { PendingUpdate } from '../../contract/model/updateStatus.ts';
-import type { Block, Line, ListBlock, Tile } from '../../contract/page.ts';
+import type { Block, Line, ListBlock, Tile } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { section, text, tiles } from '../pages/blocks.ts';

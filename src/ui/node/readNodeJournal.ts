@@ -1,7 +1,7 @@
 import { toFleetError } from '../../client/clientError.ts';
 import type { FleetConnection } from '../../client/connection.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import { type NodeJournal, nodeJournalSchema } from '../../contract/model/nodeJournal.ts';
-import { routes } from '../../contract/routes.ts';
 
 /** Reads a node's journal at a moment, or its end. A server before 0.8.0 has only the end. */
 export async function readNodeJournal(

@@ -1,9 +1,9 @@
 import { plainText } from '../../base/text.ts';
-import type { ChangePreview } from '../../contract/changePreview.ts';
-import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
+import { about, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { isItemSuccessful } from '../changes/runStates.ts';

@@ -7,7 +7,7 @@ import {
   type OperationName,
   operations,
 } from '../../contract/operate/operations.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';

@@ -1,7 +1,7 @@
-import type { ChangePreview } from '../../contract/changePreview.ts';
 import type { OutageRisk } from '../../contract/model/nodeOutage.ts';
 import type { StepCheck } from '../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../contract/operate/operations.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { clusterSnapshotOf } from '../../domain/prediction/modelSnapshot.ts';
 import { requestedStateOf } from '../../domain/states/haResourceStates.ts';

@@ -1,7 +1,7 @@
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import { declarationOf, guestOperationNames } from '../../contract/operate/guest/guestOperations.ts';
 import type { OperationName } from '../../contract/operate/operations.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import type { ClusterEntry } from '../../domain/model/fleetRecordLookup.ts';
 import { operationButton, recoverButton } from '../../domain/text/operationButtons.ts';

@@ -1,12 +1,12 @@
 import { formatNameList } from '../../base/format.ts';
 import { compareNatural, plainText } from '../../base/text.ts';
-import type { ChangePreview } from '../../contract/changePreview.ts';
-import type { Finding } from '../../contract/finding.ts';
-import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import { guestLabel, ownName } from '../../contract/guestName.ts';
 import type { Preview } from '../../contract/operate/consequences.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
+import { about, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import type { StepCheck } from '../../contract/operate/operationRoutes.ts';
 import { operations } from '../../contract/operate/operations.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { withPreview } from '../changes/applyConfirmation.ts';
 import { consequenceFindings, sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';

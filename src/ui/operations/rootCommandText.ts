@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
-import type { ChangePreview } from '../../contract/changePreview.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { OperationStep, RootCommand } from '../../contract/operate/operationRoutes.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import { changeTextMessages as messages } from '../changes/changeTextMessages.ts';
 import { toPreview } from '../preview/toPreview.ts';
 

@@ -1,6 +1,6 @@
-import type { Finding } from '../../contract/finding.ts';
-import { explain, toGuestSubject } from '../../contract/findingCatalog.ts';
 import type { Effect } from '../../contract/operate/effects.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
+import { explain, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import { declarationOf, isGuestOperation } from '../../contract/operate/guest/guestOperations.ts';
 import {
   maxCheckedSteps,

@@ -1,4 +1,4 @@
-import { defineFindings, informs, later, unchecked } from '../../contract/findingCatalog.ts';
+import { defineFindings, informs, later, unchecked } from '../../contract/operate/findingCatalog.ts';
 
 /** What a client adds to the server's findings about steps. */
 export const stepFindingMessages = defineFindings('step', {

@@ -1,7 +1,7 @@
 import { formatCount, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import type { Span } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import type { Span } from '../../contract/pages/page.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import { type Tone, toneRank } from '../../contract/stateView.ts';
 import { timedText } from '../../contract/timedText.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';

@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { Line, ListBlock, ListColumn } from '../../contract/page.ts';
+import type { Line, ListBlock, ListColumn } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { alarmViewMessages } from '../alarms/alarmViewMessages.ts';

@@ -1,7 +1,7 @@
 import { formatBytes, formatCount, formatPercent } from '../../base/format.ts';
-import { navigationInput } from '../../contract/navigationInputs.ts';
-import type { Line, Span, Tile } from '../../contract/page.ts';
-import type { PageAction } from '../../contract/pageElements.ts';
+import { navigationInput } from '../../contract/pages/navigationInputs.ts';
+import type { Line, Span, Tile } from '../../contract/pages/page.ts';
+import type { PageAction } from '../../contract/pages/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { missingBackupQuery } from '../../domain/backups/backupHealth.ts';
 import { backupHealthMessages } from '../../domain/backups/backupHealthMessages.ts';

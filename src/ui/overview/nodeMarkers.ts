@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { StatusMarker } from '../../contract/page.ts';
+import type { StatusMarker } from '../../contract/pages/page.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { notReportedState } from '../../domain/states/states.ts';

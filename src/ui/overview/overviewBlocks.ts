@@ -1,4 +1,4 @@
-import type { Line, PageBlock } from '../../contract/page.ts';
+import type { Line, PageBlock } from '../../contract/pages/page.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { connectionStateView } from '../../domain/states/freshnessStates.ts';
 import { nameText } from '../../domain/text/labels.ts';

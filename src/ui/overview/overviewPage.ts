@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { matchesWords } from '../../base/matchesWords.ts';
-import type { MapBlock } from '../../contract/clusterMap.ts';
 import type { CommandId } from '../../contract/commandIds.ts';
-import type { PageBlock, PageInput, Span } from '../../contract/page.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { MapBlock } from '../../contract/pages/clusterMap.ts';
+import type { PageBlock, PageInput, Span } from '../../contract/pages/page.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
 import { monitorsNodes, singleNodeOf } from '../../domain/summary/fleetShape.ts';
 import { announceAlarms } from '../alarms/alarmAnnouncement.ts';

@@ -1,7 +1,7 @@
 import { formatAge, formatBytes, formatPercent } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
 import type { ClusterStorage } from '../../contract/model/storage/storage.ts';
-import type { PageHead, Span, Tile } from '../../contract/page.ts';
+import type { PageHead, Span, Tile } from '../../contract/pages/page.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isProblemTone, notReportedState } from '../../domain/states/states.ts';

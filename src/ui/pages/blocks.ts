@@ -14,8 +14,8 @@ import type {
   TextBlock,
   Tile,
   TilesBlock,
-} from '../../contract/page.ts';
-import type { ActionButton, Banner } from '../../contract/pageElements.ts';
+} from '../../contract/pages/page.ts';
+import type { ActionButton, Banner } from '../../contract/pages/pageElements.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { isProblemTone } from '../../domain/states/states.ts';
 import { commonMessages } from '../text/commonMessages.ts';

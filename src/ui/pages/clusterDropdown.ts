@@ -1,4 +1,4 @@
-import type { ChoicesBlock } from '../../contract/page.ts';
+import type { ChoicesBlock } from '../../contract/pages/page.ts';
 import { allClusters, clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { commonMessages } from '../text/commonMessages.ts';

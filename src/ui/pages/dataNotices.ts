@@ -1,7 +1,7 @@
 import { formatTime } from '../../base/formatTime.ts';
 import { joinSentences } from '../../base/text.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { TextBlock } from '../../contract/page.ts';
+import type { TextBlock } from '../../contract/pages/page.ts';
 import type { ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { explainFleetError } from '../../domain/text/errorText.ts';
 import { text } from './blocks.ts';

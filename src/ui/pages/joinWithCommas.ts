@@ -1,4 +1,4 @@
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 
 /** Puts a comma between the parts of a line. */
 export function joinWithCommas(spans: readonly Span[]): Span[] {

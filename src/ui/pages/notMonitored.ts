@@ -1,4 +1,4 @@
-import type { PageBlock } from '../../contract/page.ts';
+import type { PageBlock } from '../../contract/pages/page.ts';
 import { clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { monitorsNodes, showsOnlyGuests } from '../../domain/summary/fleetShape.ts';

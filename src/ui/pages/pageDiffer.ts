@@ -1,5 +1,5 @@
-import type { Block, ListBlock, PageBlock, TableChange } from '../../contract/page.ts';
-import type { HostToPageMessage, UnchangedBlock } from '../../contract/pageProtocol.ts';
+import type { Block, ListBlock, PageBlock, TableChange } from '../../contract/pages/page.ts';
+import type { HostToPageMessage, UnchangedBlock } from '../../contract/pages/pageProtocol.ts';
 import type { ContentBlock, PageContent } from './pageController.ts';
 
 type BlockChange = HostToPageMessage['blocks'][number];

@@ -1,6 +1,6 @@
 import { formatPercent } from '../../base/format.ts';
-import type { Block, Line, LineFact, Span } from '../../contract/page.ts';
-import type { Banner, Fact } from '../../contract/pageElements.ts';
+import type { Block, Line, LineFact, Span } from '../../contract/pages/page.ts';
+import type { Banner, Fact } from '../../contract/pages/pageElements.ts';
 import { summaryLines } from '../preview/previewText.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import type { ContentBlock, PageContent } from './pageController.ts';

@@ -1,7 +1,7 @@
 import { broadPrivileges } from '../../contract/config/accessLevels.ts';
 import { operationNames } from '../../contract/operate/operations.ts';
 import { requiredPrivileges } from '../../contract/operate/privileges.ts';
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { supportsRemedies } from '../../domain/model/writePermissions.ts';
 import { stateView } from '../../domain/states/states.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import type { RouteCaller } from '../../contract/http/routeCall.ts';
 import type { FleetError } from '../../contract/model/fleetError.ts';
-import type { RouteCaller } from '../../contract/routeCall.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { PagePoller } from './pagePoller.ts';

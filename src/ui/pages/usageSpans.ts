@@ -3,7 +3,7 @@ import type { ClusterNode } from '../../contract/model/node.ts';
 import { usedMemoryBytes } from '../../contract/model/nodeMemory.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
 import { usageLevel } from '../../contract/model/usageLevel.ts';
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { isNodeOffline } from '../../domain/states/nodeStates.ts';

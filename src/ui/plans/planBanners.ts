@@ -1,4 +1,4 @@
-import type { ActionButton, Banner } from '../../contract/pageElements.ts';
+import type { ActionButton, Banner } from '../../contract/pages/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { accessButton, levelFor } from '../access/accessButton.ts';
 import { rightsMessages } from '../access/rightsMessages.ts';

@@ -1,5 +1,5 @@
-import type { ChangeLine, ChangesBlock, Line, PageBlock, Span } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { ChangeLine, ChangesBlock, Line, PageBlock, Span } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { buttons, pageButton, text } from '../pages/blocks.ts';
 import type { PageContent } from '../pages/pageController.ts';
 import { withHealthyTone } from '../text/healthyState.ts';

@@ -1,7 +1,7 @@
 import type { IntentOp } from '../../contract/intent/diff.ts';
 import type { PlanVerdict } from '../../contract/intent/plan.ts';
 import { isOperationName, type OperationName, operations } from '../../contract/operate/operations.ts';
-import type { ChangeLine } from '../../contract/page.ts';
+import type { ChangeLine } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';
 import { runStateMessages } from '../changes/runStateMessages.ts';

@@ -1,6 +1,6 @@
-import type { ChangePreview } from '../../contract/changePreview.ts';
-import type { ChangeLine } from '../../contract/page.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
+import type { ChangeLine } from '../../contract/pages/page.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { PageStatus } from '../pages/pageController.ts';
 

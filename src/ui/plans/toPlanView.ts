@@ -1,6 +1,6 @@
 import { plainText } from '../../base/text.ts';
-import type { ChangePreview } from '../../contract/changePreview.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import { planFindings } from '../changes/applyConfirmation.ts';
 import { changeTextMessages } from '../changes/changeTextMessages.ts';
 import {

@@ -1,6 +1,6 @@
 import { formatBytes } from '../../base/format.ts';
 import { gib } from '../../base/units.ts';
-import type { NumberField, PageBlock, Span } from '../../contract/page.ts';
+import type { NumberField, PageBlock, Span } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import type { AddedGuests, AddedGuestsFit } from '../../domain/prediction/addedGuests.ts';
 import { section, text } from '../pages/blocks.ts';

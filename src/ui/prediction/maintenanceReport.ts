@@ -2,7 +2,7 @@ import { compareNatural, joinSentences, plainText } from '../../base/text.ts';
 import type { MaintenanceReadiness } from '../../contract/model/maintenance.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { DrainPlan } from '../../contract/operate/drain.ts';
-import type { Tile } from '../../contract/page.ts';
+import type { Tile } from '../../contract/pages/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import { stillRunningState } from '../../domain/states/nodeStates.ts';
 import { notReportedState, stateView } from '../../domain/states/states.ts';

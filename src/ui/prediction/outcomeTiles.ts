@@ -1,6 +1,6 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
 import type { ResourceOutcome, WhatIf } from '../../contract/model/whatIf.ts';
-import type { Tile } from '../../contract/page.ts';
+import type { Tile } from '../../contract/pages/page.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { toneIcons, toneLabels } from '../text/rowFormatting.ts';

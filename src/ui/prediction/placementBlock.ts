@@ -1,4 +1,4 @@
-import type { PageBlock } from '../../contract/page.ts';
+import type { PageBlock } from '../../contract/pages/page.ts';
 import { columns, lines, section, text } from '../pages/blocks.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { placementViewMessages } from './placementViewMessages.ts';

@@ -4,7 +4,7 @@ import type {
   EvaluatedNode,
   PlacementExplanation,
 } from '../../contract/model/placementExplanation.ts';
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { notReportedState, stateView, withLabel } from '../../domain/states/states.ts';
 import type { ClusterSnapshot } from '../../ha/prediction/clusterSnapshot.ts';

@@ -1,4 +1,4 @@
-import type { Fact } from '../../contract/pageElements.ts';
+import type { Fact } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 
 /** The formatted explanation of an HA resource's placement, as shown on the guest page. */

@@ -1,8 +1,16 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { joinSentences } from '../../base/text.ts';
-import { isCrowded, type MapBlock } from '../../contract/clusterMap.ts';
-import type { Block, ChoicesBlock, Line, PageBlock, PageHead, Span, Tile } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import { isCrowded, type MapBlock } from '../../contract/pages/clusterMap.ts';
+import type {
+  Block,
+  ChoicesBlock,
+  Line,
+  PageBlock,
+  PageHead,
+  Span,
+  Tile,
+} from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Fix } from '../../domain/fixes/fix.ts';
 import { fixMessages } from '../../domain/fixes/fixMessages.ts';

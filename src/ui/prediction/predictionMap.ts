@@ -1,5 +1,5 @@
-import type { MapBlock } from '../../contract/clusterMap.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { MapBlock } from '../../contract/pages/clusterMap.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { clusterMap, whatIfLabel } from '../map/clusterMap.ts';

@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { OutageCheck } from '../../contract/model/nodeOutage.ts';
 import type { DrainPlan } from '../../contract/operate/drain.ts';
 import { operationRoutes } from '../../contract/operate/operationRoutes.ts';
-import type { PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
-import { routes } from '../../contract/routes.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { withRelatedProblems } from '../../domain/effective/displayedState.ts';
 import { predictionFixes } from '../../domain/fixes/predictionFixes.ts';
 import { managingSteps } from '../../domain/fixes/unmanagedFixes.ts';

@@ -1,5 +1,5 @@
 import type { TargetNode } from '../../contract/model/whatIf.ts';
-import type { Tile } from '../../contract/page.ts';
+import type { Tile } from '../../contract/pages/page.ts';
 import type { StateView, Tone } from '../../contract/stateView.ts';
 import type { PredictedProblems } from '../../domain/fixes/fix.ts';
 

@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { ChoicesBlock } from '../../contract/page.ts';
+import type { ChoicesBlock } from '../../contract/pages/page.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../../domain/text/labels.ts';
 import { dropdown } from '../pages/blocks.ts';

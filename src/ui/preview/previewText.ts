@@ -1,4 +1,4 @@
-import type { ChangePreview } from '../../contract/changePreview.ts';
+import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import type { Review } from './review.ts';
 
 /** Renders a preview as the text of a dialog. */

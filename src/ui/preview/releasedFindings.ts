@@ -1,5 +1,5 @@
-import type { Finding, FindingRank } from '../../contract/finding.ts';
 import type { Preview } from '../../contract/operate/consequences.ts';
+import type { Finding, FindingRank } from '../../contract/operate/finding.ts';
 
 /** Turns the sentences of a server before 0.9.0 into findings. */
 

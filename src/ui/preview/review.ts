@@ -1,4 +1,4 @@
-import type { ChangePreview, ConfirmationBlock } from '../../contract/changePreview.ts';
+import type { ChangePreview, ConfirmationBlock } from '../../contract/pages/changePreview.ts';
 import { previewMessages as messages } from './previewMessages.ts';
 import { losesData } from './toPreview.ts';
 

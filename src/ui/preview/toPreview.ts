@@ -1,8 +1,8 @@
 import { formatAge, formatNameList } from '../../base/format.ts';
 import { groupBy } from '../../base/groupBy.ts';
 import { plainText } from '../../base/text.ts';
-import type { ChangePreview, FactTone, PreviewFact } from '../../contract/changePreview.ts';
-import { type Finding, findingKey, worstFirst } from '../../contract/finding.ts';
+import { type Finding, findingKey, worstFirst } from '../../contract/operate/finding.ts';
+import type { ChangePreview, FactTone, PreviewFact } from '../../contract/pages/changePreview.ts';
 import { previewMessages as messages } from './previewMessages.ts';
 
 /** Turns the findings of a change into its preview. */

@@ -1,6 +1,6 @@
 import type { Disposable } from '../../base/lifecycle.ts';
-import type { Block, Line, PageBlock, PageInput, Span } from '../../contract/page.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Block, Line, PageBlock, PageInput, Span } from '../../contract/pages/page.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { narrowAdvisory } from '../../domain/alarms/advisories/advisoryAlarms.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { isPresentProblem, needsAttention } from '../../domain/alarms/alarmProminence.ts';

@@ -1,5 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import { stateView } from '../../domain/states/states.ts';
 import type { ProblemRow } from '../alarms/problemTable.ts';
 import { problemListMessages as messages } from './problemListMessages.ts';

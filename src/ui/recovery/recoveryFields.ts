@@ -1,7 +1,7 @@
 import { formatNameList } from '../../base/format.ts';
 import { compareNatural } from '../../base/text.ts';
-import type { FormOption } from '../../contract/form.ts';
 import { guestTitle } from '../../contract/guestName.ts';
+import { hasServerFeature } from '../../contract/http/serverFeatures.ts';
 import type {
   GuestChoices,
   PlannedGuest,
@@ -10,7 +10,7 @@ import type {
 } from '../../contract/operate/recovery.ts';
 import { planRowId } from '../../contract/operate/recovery.ts';
 import type { RecoveryPlanRequest } from '../../contract/operate/recoveryRoutes.ts';
-import { hasServerFeature } from '../../contract/serverFeatures.ts';
+import type { FormOption } from '../../contract/pages/form.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry, FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { optional, parseVmid } from '../drafts/settingInputs.ts';

@@ -1,9 +1,9 @@
 import { compareNatural } from '../../base/text.ts';
-import { fieldInputPrefix } from '../../contract/form.ts';
 import type { PlannedGuest, RecoveryPlan } from '../../contract/operate/recovery.ts';
 import { planRowId } from '../../contract/operate/recovery.ts';
-import type { Block, ListRow } from '../../contract/page.ts';
-import type { ActionButton, PageAction } from '../../contract/pageElements.ts';
+import { fieldInputPrefix } from '../../contract/pages/form.ts';
+import type { Block, ListRow } from '../../contract/pages/page.ts';
+import type { ActionButton, PageAction } from '../../contract/pages/pageElements.ts';
 import type { Tone } from '../../contract/stateView.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import type { PlanNotice } from '../forms/form.ts';

@@ -1,8 +1,8 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { Finding } from '../../contract/finding.ts';
-import { about, toGuestSubject } from '../../contract/findingCatalog.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
+import { about, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { PlannedTest, TestRestoreOptions } from '../../contract/operate/testRestore.ts';
 import { testRestoreViewMessages as messages } from './testRestoreViewMessages.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, later } from '../../contract/findingCatalog.ts';
+import { defineFindings, later } from '../../contract/operate/findingCatalog.ts';
 
 /** Texts of the Test Restore command. */
 export const testRestoreViewMessages = defineFindings('testRestoreView', {

@@ -1,6 +1,6 @@
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { Block, Line, ListBlock, PageBlock } from '../../contract/page.ts';
-import type { Banner } from '../../contract/pageElements.ts';
+import type { Block, Line, ListBlock, PageBlock } from '../../contract/pages/page.ts';
+import type { Banner } from '../../contract/pages/pageElements.ts';
 import type { PlannedGuest, PlannedNode, RollingPreview } from '../../contract/rolling/rollingPreview.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import {

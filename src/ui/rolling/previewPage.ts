@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
-import type { PageBlock, PageInput } from '../../contract/page.ts';
-import type { ActionButton, ActionMenu } from '../../contract/pageElements.ts';
+import type { PageBlock, PageInput } from '../../contract/pages/page.ts';
+import type { ActionButton, ActionMenu } from '../../contract/pages/pageElements.ts';
 import type { RollingPreview } from '../../contract/rolling/rollingPreview.ts';
 import { isPresentProblem } from '../../domain/alarms/alarmProminence.ts';
 import { clusterDisplayName } from '../../domain/fleet/clusterNames.ts';

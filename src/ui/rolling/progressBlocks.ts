@@ -1,7 +1,7 @@
 import { formatDuration } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { Block, Line, ListBlock, ListRow, PageBlock, Span } from '../../contract/page.ts';
-import type { ActionButton, Banner } from '../../contract/pageElements.ts';
+import type { Block, Line, ListBlock, ListRow, PageBlock, Span } from '../../contract/pages/page.ts';
+import type { ActionButton, Banner } from '../../contract/pages/pageElements.ts';
 import type {
   Leftover,
   ManualStep,

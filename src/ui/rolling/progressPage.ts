@@ -1,8 +1,8 @@
 import { joinSentences } from '../../base/text.ts';
 import type { RollingClient } from '../../client/rollingClient.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
-import type { PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import { clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

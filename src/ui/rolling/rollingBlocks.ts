@@ -1,4 +1,4 @@
-import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../contract/page.ts';
+import type { Block, Line, ListBlock, ListColumn, PageBlock, Span } from '../../contract/pages/page.ts';
 import type { PlannedGuest, RollingMessage } from '../../contract/rolling/rollingPreview.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { downtimeLabels, guestActionText, messageText } from '../../domain/text/rollingLabels.ts';

@@ -1,4 +1,4 @@
-import type { PageInput } from '../../contract/page.ts';
+import type { PageInput } from '../../contract/pages/page.ts';
 import { BasePage } from '../pages/basePage.ts';
 import type { PageContent, PageController, PageServices } from '../pages/pageController.ts';
 import { PreviewPage } from './previewPage.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { GuestSearch } from '../../contract/model/guests/guestSearch.ts';
-import { routes } from '../../contract/routes.ts';
 import type { FleetModel, ModelConnection } from '../../domain/fleet/fleetModel.ts';
 import { isAddressTerm, parseQuery } from '../../domain/queries/searchTerms.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';

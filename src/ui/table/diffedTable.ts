@@ -1,4 +1,4 @@
-import type { TableModel, TablePatch, TableRow } from '../../contract/pageElements.ts';
+import type { TableModel, TablePatch, TableRow } from '../../contract/pages/pageElements.ts';
 import type { TableSource } from '../pages/pageController.ts';
 import { sameTableRow } from './tableRowOrder.ts';
 

@@ -1,7 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest, ownName } from '../../contract/guestName.ts';
-import type { Span } from '../../contract/page.ts';
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Span } from '../../contract/pages/page.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 
 /** Names a guest in a table: its name, and then "(VM 101)" in gray. */
 export function guestNameCell(guest: NamedGuest): Cell {

@@ -1,6 +1,6 @@
 import { formatPercent } from '../../base/format.ts';
 import type { UsageLevels } from '../../contract/model/thresholds.ts';
-import type { Cell } from '../../contract/pageElements.ts';
+import type { Cell } from '../../contract/pages/pageElements.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { stateMessages } from '../../domain/states/stateMessages.ts';
 import { timedLabelOf } from '../../domain/states/states.ts';

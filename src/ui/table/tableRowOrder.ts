@@ -1,5 +1,5 @@
 import { compareNatural } from '../../base/text.ts';
-import type { TableRow } from '../../contract/pageElements.ts';
+import type { TableRow } from '../../contract/pages/pageElements.ts';
 import { toneRank } from '../../contract/stateView.ts';
 
 /** The default order of table rows: by tone, then by id. */

@@ -1,4 +1,4 @@
-import { gridRowLimits } from '../../contract/grid.ts';
+import { gridRowLimits } from '../../contract/pages/grid.ts';
 
 /** Tracks the rows of a virtualized grid: their display order, the visible range and the selection. */
 export class WindowedRows<Row extends { readonly id: string }> {

@@ -1,7 +1,7 @@
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { dayMs, hourMs } from '../../base/units.ts';
 import type { RetentionPreview } from '../../contract/intent/jobChange.ts';
-import type { Strip, StripSegment, StripsBlock } from '../../contract/page.ts';
+import type { Strip, StripSegment, StripsBlock } from '../../contract/pages/page.ts';
 import { retentionViewMessages as messages } from './retentionViewMessages.ts';
 
 /** Draws the backups that a retention keeps on a time axis. */

@@ -4,7 +4,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type { RetentionSummary } from '../../contract/intent/jobChange.ts';
 import type { ReclaimableSpace } from '../../contract/intent/reclaimableSpace.ts';
-import type { Block } from '../../contract/page.ts';
+import type { Block } from '../../contract/pages/page.ts';
 import { commonMessages } from './commonMessages.ts';
 import { retentionViewMessages as messages } from './retentionViewMessages.ts';
 

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../contract/model/cluster.ts';
-import type { Span } from '../../contract/page.ts';
+import type { Span } from '../../contract/pages/page.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { clusterLabelMessages as messages } from './clusterLabelMessages.ts';
 

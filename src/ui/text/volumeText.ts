@@ -9,7 +9,7 @@ import type {
   ReclaimableSpace,
 } from '../../contract/intent/reclaimableSpace.ts';
 import { isOnBackupServer } from '../../contract/intent/reclaimableSpace.ts';
-import type { ListColumn } from '../../contract/page.ts';
+import type { ListColumn } from '../../contract/pages/page.ts';
 import { commonMessages } from './commonMessages.ts';
 import { volumeMessages as messages } from './volumeMessages.ts';
 

@@ -1,12 +1,12 @@
 import { formatBytes, formatPercent } from '../../base/format.ts';
 import { formatTimeWithSeconds } from '../../base/formatTime.ts';
 import { capitalize, joinSentences } from '../../base/text.ts';
-import type { CountdownMilestone } from '../../contract/countdown.ts';
 import { withNameFirst } from '../../contract/guestName.ts';
 import type { Cluster } from '../../contract/model/cluster.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { ClusterNode } from '../../contract/model/node.ts';
 import type { HaResource } from '../../contract/model/placement.ts';
+import type { CountdownMilestone } from '../../contract/pages/countdown.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { acknowledgedCountText, severityCountsText } from '../../domain/alarms/alarmStatus.ts';

@@ -1,8 +1,8 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import { plainText } from '../../base/text.ts';
+import { routes } from '../../contract/fleet/routes.ts';
 import type { ClusterUpdates, FleetUpdates } from '../../contract/model/updateStatus.ts';
-import type { TextBlock } from '../../contract/page.ts';
-import { routes } from '../../contract/routes.ts';
+import type { TextBlock } from '../../contract/pages/page.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import { asFleetConnection } from '../asFleetConnection.ts';
 import { requestErrorText, warningNotice } from '../pages/dataNotices.ts';

@@ -1,7 +1,7 @@
 import { formatAge, formatNameList } from '../../base/format.ts';
 import type { NodeUpdates } from '../../contract/model/updateStatus.ts';
-import type { Line, ListBlock, Tile } from '../../contract/page.ts';
-import type { Cell, TableModel, TableRow } from '../../contract/pageElements.ts';
+import type { Line, ListBlock, Tile } from '../../contract/pages/page.ts';
+import type { Cell, TableModel, TableRow } from '../../contract/pages/pageElements.ts';
 import { type StateView, type Tone, toneRank } from '../../contract/stateView.ts';
 import { rebootButton } from '../../domain/alarms/advisories/advisoryFixes.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';

@@ -1,6 +1,6 @@
 import { compareNatural } from '../../base/text.ts';
-import type { Line, PageBlock, PageInput } from '../../contract/page.ts';
-import type { ActionButton } from '../../contract/pageElements.ts';
+import type { Line, PageBlock, PageInput } from '../../contract/pages/page.ts';
+import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { displayedState } from '../../domain/effective/displayedState.ts';
 import { allClusters, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert';
 import * as vscode from 'vscode';
-import { confirmationInputs } from '../../../src/contract/changePreview.ts';
+import { confirmationInputs } from '../../../src/contract/pages/changePreview.ts';
 import type { TestApi } from '../../../src/extension/extension.ts';
 import { isConfirmationKey } from '../../../src/ui/flows/confirmationPages.ts';
 

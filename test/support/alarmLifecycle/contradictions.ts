@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type * as z from 'zod';
+import { queryRoutes } from '../../../src/contract/fleet/queryRoutes.ts';
+import { routes } from '../../../src/contract/fleet/routes.ts';
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import { operationRoutes } from '../../../src/contract/operate/operationRoutes.ts';
-import { queryRoutes } from '../../../src/contract/queryRoutes.ts';
-import { routes } from '../../../src/contract/routes.ts';
 import type { AlarmKind } from '../../../src/domain/alarms/alarmKinds.ts';
 import { clusterKey as cluster } from '../alarmSimulation/simulatedCluster.ts';
 import { parseResponse } from '../parseResponse.ts';

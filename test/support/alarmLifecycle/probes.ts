@@ -1,6 +1,6 @@
 import { CollectorSource } from '../../../src/aggregator/alarms/engine/collectorSource.ts';
 import { incidentKey } from '../../../src/aggregator/store/records/incident.ts';
-import type { Attention } from '../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../src/contract/alarms/attentionRoutes.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import { FleetModel } from '../../../src/domain/fleet/fleetModel.ts';
 import type { Probe } from './scenario.ts';

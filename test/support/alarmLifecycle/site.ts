@@ -11,7 +11,7 @@ import { openStore } from '../../../src/aggregator/store/openStore.ts';
 import type { IncidentEvent } from '../../../src/aggregator/store/records/incident.ts';
 import type { Store } from '../../../src/aggregator/store/store.ts';
 import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
-import { apiKeyHeader } from '../../../src/contract/routeDefinition.ts';
+import { apiKeyHeader } from '../../../src/contract/http/routeDefinition.ts';
 import type { SimBackupServer } from '../../../src/simulator/backupServer/simBackupServer.ts';
 import { stopGuest } from '../../../src/simulator/world/guestJobs.ts';
 import { inProcessBackupServer } from '../alarmSimulation/inProcessBackupServer.ts';

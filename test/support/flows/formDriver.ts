@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
-import { type FormField, fieldInputPrefix } from '../../../src/contract/form.ts';
-import type { FormBlock } from '../../../src/contract/page.ts';
+import { type FormField, fieldInputPrefix } from '../../../src/contract/pages/form.ts';
+import type { FormBlock } from '../../../src/contract/pages/page.ts';
 import type { PageController } from '../../../src/ui/pages/pageController.ts';
 import { pageText } from '../../../src/ui/pages/pageText.ts';
 

@@ -5,7 +5,7 @@ import { nullLogger } from '../../../src/base/logger.ts';
 import type { SyncArguments } from '../../../src/cli/syncArguments.ts';
 import { runSync } from '../../../src/cli/syncCommand.ts';
 import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
-import type { NetBoxReport } from '../../../src/contract/netboxReport.ts';
+import type { NetBoxReport } from '../../../src/contract/netbox/netboxReport.ts';
 import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 
 const defaultArguments: SyncArguments = {

@@ -6,8 +6,8 @@ import type {
 } from '../../../src/aggregator/alarms/notifications/resolveNotifications.ts';
 import { type Incident, incidentSchema } from '../../../src/aggregator/store/records/incident.ts';
 import { type OutboxStore, transientOutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
+import type { ChannelDelivery } from '../../../src/contract/alarms/notificationRoutes.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
-import type { ChannelDelivery } from '../../../src/contract/notificationRoutes.ts';
 import { FakeClock } from '../fakeClock.ts';
 import { FakeFleet } from './fakeFleet.ts';
 import { channelConfig, RecordingChannel } from './recordingChannel.ts';

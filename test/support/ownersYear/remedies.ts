@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Attention } from '../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../src/contract/alarms/attentionRoutes.ts';
 import { approvalRequired, isReplicaAction } from '../../../src/contract/intent/replicaActions.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { Remedy } from '../../../src/contract/model/alarms/remedy.ts';

@@ -1,5 +1,5 @@
+import { apiKeyHeader } from '../../../src/contract/http/routeDefinition.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
-import { apiKeyHeader } from '../../../src/contract/routeDefinition.ts';
 import { servedGuests } from '../alarmSimulation/surfaces.ts';
 import { replay, replayKey } from './replay.ts';
 

@@ -1,9 +1,9 @@
 import { randomUUID } from 'node:crypto';
+import { routePath } from '../../../src/contract/http/routeDefinition.ts';
 import type { PlanReply } from '../../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
 import type { DrainPlan, MaintenanceCheck } from '../../../src/contract/operate/drain.ts';
 import { operationRoutes, type RootCommand } from '../../../src/contract/operate/operationRoutes.ts';
-import { routePath } from '../../../src/contract/routeDefinition.ts';
 import { requestsPath } from '../alarmLifecycle/freeSpace.ts';
 import { operate } from '../alarmLifecycle/operate.ts';
 import type { Site } from '../alarmLifecycle/site.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { withExecutorLease } from '../../../src/cli/rolling/executorLease.ts';
 import { ClientError, fleetError } from '../../../src/client/clientError.ts';
+import type { RouteCaller } from '../../../src/contract/http/routeCall.ts';
 import { executorLeaseMs, rollingRoutes } from '../../../src/contract/rolling/rollingRoutes.ts';
-import type { RouteCaller } from '../../../src/contract/routeCall.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { captureOutput } from '../../support/runCommand.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { toFleetError } from '../../../src/client/clientError.ts';
-import { routes } from '../../../src/contract/routes.ts';
+import { routes } from '../../../src/contract/fleet/routes.ts';
 import { settle } from '../../support/fakeClock.ts';
 import {
   clusterRow,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import * as z from 'zod';
-import { lenientRows, lenientText, openEnum } from '../../../src/contract/lenient.ts';
 import { fleetSnapshotSchema } from '../../../src/contract/model/fleet.ts';
+import { lenientRows, lenientText, openEnum } from '../../../src/contract/schemas/lenient.ts';
 import { parseWire, toWire, wireName } from '../../../src/contract/wireNames.ts';
 import { buildError, buildFleet, buildSnapshot } from '../../support/fleetBuilders.ts';
 

@@ -4,7 +4,7 @@ import { productVersion } from '../../../src/base/productVersion.ts';
 import { connectionUrl } from '../../../src/client/connectionUrl.ts';
 import { operationCommandIds } from '../../../src/contract/commandIds.ts';
 import { aggregatorConfigSchema } from '../../../src/contract/config/aggregatorConfig.ts';
-import { netboxContractMessages } from '../../../src/contract/netboxContractMessages.ts';
+import { netboxContractMessages } from '../../../src/contract/netbox/netboxContractMessages.ts';
 import { notificationKinds } from '../../../src/domain/alarms/alarmKinds.ts';
 import {
   draftNode,

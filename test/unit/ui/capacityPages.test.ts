@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { backupStatusSchema } from '../../../src/contract/model/storage/backupStatus.ts';
-import type { TableModel } from '../../../src/contract/pageElements.ts';
+import type { TableModel } from '../../../src/contract/pages/pageElements.ts';
 import { backupStateMessages } from '../../../src/domain/states/backupStateMessages.ts';
 import { storageLabel } from '../../../src/domain/text/labels.ts';
 import { dataGapMessages } from '../../../src/ha/checks/dataGapMessages.ts';

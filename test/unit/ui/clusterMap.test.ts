@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { MapBlock } from '../../../src/contract/clusterMap.ts';
-import type { PageAction } from '../../../src/contract/pageElements.ts';
+import type { MapBlock } from '../../../src/contract/pages/clusterMap.ts';
+import type { PageAction } from '../../../src/contract/pages/pageElements.ts';
 import { predictionFixes } from '../../../src/domain/fixes/predictionFixes.ts';
 import { fitAddedGuests } from '../../../src/domain/prediction/addedGuests.ts';
 import { predictFailure } from '../../../src/domain/prediction/predictFailure.ts';

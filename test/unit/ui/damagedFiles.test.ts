@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pastedTextMessages } from '../../../src/contract/pastedTextMessages.ts';
+import { pastedTextMessages } from '../../../src/contract/schemas/pastedTextMessages.ts';
 import { intentEditorMessages } from '../../../src/ui/documents/intentEditorMessages.ts';
 import { parseIntent } from '../../../src/ui/documents/parseIntent.ts';
 import { parseSource } from '../../../src/ui/documents/sourceTree.ts';

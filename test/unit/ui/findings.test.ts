@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { FleetRecords } from '../../../src/contract/model/fleet.ts';
-import type { TableRow } from '../../../src/contract/pageElements.ts';
+import type { TableRow } from '../../../src/contract/pages/pageElements.ts';
 import { FindingsMonitor } from '../../../src/domain/prediction/findingsMonitor.ts';
 import { checkMessages } from '../../../src/ha/checks/checkMessages.ts';
 import { formatNames } from '../../../src/ha/checks/formatNames.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { ClientError } from '../../../src/client/clientError.ts';
-import type { Block, LineFact } from '../../../src/contract/page.ts';
+import type { Block, LineFact } from '../../../src/contract/pages/page.ts';
 import { stateMessages } from '../../../src/domain/states/stateMessages.ts';
 import { connectionErrorMessages } from '../../../src/domain/text/connectionErrorMessages.ts';
 import { nodeJournalMessages } from '../../../src/domain/text/nodeJournalMessages.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { reviewLines } from '../../../src/cli/terminalPreview.ts';
-import type { Finding, FindingSubject } from '../../../src/contract/finding.ts';
+import type { Finding, FindingSubject } from '../../../src/contract/operate/finding.ts';
 import { ConfirmationPages } from '../../../src/ui/flows/confirmationPages.ts';
 import { stepFindings } from '../../../src/ui/operations/stepChecks.ts';
 import { summaryLines } from '../../../src/ui/preview/previewText.ts';

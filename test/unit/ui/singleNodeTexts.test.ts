@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { routes } from '../../../src/contract/fleet/routes.ts';
 import { whatIfSchema } from '../../../src/contract/model/whatIf.ts';
-import { routes } from '../../../src/contract/routes.ts';
 import { alarmColumns } from '../../../src/ui/alarms/alarmCells.ts';
 import { AlarmList } from '../../../src/ui/alarms/alarmList.ts';
 import type { PageServices } from '../../../src/ui/pages/pageController.ts';

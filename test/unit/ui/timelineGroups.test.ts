@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type HistoryEntry, historyKinds } from '../../../src/contract/model/history.ts';
 import type { MissingPrivilege } from '../../../src/contract/model/missingPrivilege.ts';
-import type { TableRow } from '../../../src/contract/pageElements.ts';
+import type { TableRow } from '../../../src/contract/pages/pageElements.ts';
 import { guestStateMessages } from '../../../src/domain/states/guestStateMessages.ts';
 import { changeTextMessages } from '../../../src/ui/changes/changeTextMessages.ts';
 import { eventTable } from '../../../src/ui/history/eventTable.ts';

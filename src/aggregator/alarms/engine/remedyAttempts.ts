@@ -8,7 +8,7 @@ import { failedBackupsOf } from '../../../contract/model/storage/failedThaw.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OptionChoices } from '../../../contract/operate/optionChoices.ts';
 import type { RecoveryChoices, RecoveryPlan } from '../../../contract/operate/recovery.ts';
-import { presetOptionsSchema } from '../../../contract/pageElements.ts';
+import { presetOptionsSchema } from '../../../contract/pages/pageElements.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import { type FutileAttempt, placeOf, type StepResult } from '../../../domain/alarms/futileRemedies.ts';
 import type { FleetCollector } from '../../collect/collector.ts';

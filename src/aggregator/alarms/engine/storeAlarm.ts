@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import { Poller } from '../../../base/poller.ts';
-import type { StoreState } from '../../../contract/metaRoutes.ts';
+import type { StoreState } from '../../../contract/http/metaRoutes.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
 import type { StoreHealth } from '../../store/storeHealth.ts';

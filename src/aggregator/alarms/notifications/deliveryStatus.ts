@@ -1,5 +1,5 @@
+import type { ChannelDelivery, DeliveryReason } from '../../../contract/alarms/notificationRoutes.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
-import type { ChannelDelivery, DeliveryReason } from '../../../contract/notificationRoutes.ts';
 import { type Incident, isOpenAtReceiver, type OutboxEntry } from '../../store/records/incident.ts';
 import { deliveryStatusMessages as messages } from './deliveryStatusMessages.ts';
 import type { Hold } from './notificationRules.ts';

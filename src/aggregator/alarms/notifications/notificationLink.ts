@@ -1,5 +1,5 @@
+import { linkedPages } from '../../../contract/alarms/notificationRoutes.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
-import { linkedPages } from '../../../contract/notificationRoutes.ts';
 import { incidentKey, type Notification } from '../../store/records/incident.ts';
 import { testKind } from './notificationRules.ts';
 

@@ -1,6 +1,6 @@
+import type { DeliveryReason } from '../../../contract/alarms/notificationRoutes.ts';
 import { type AlarmSeverity, isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
-import type { DeliveryReason } from '../../../contract/notificationRoutes.ts';
 import { alarmKind, channelSettleTimeMs, isAlarmKind } from '../../../domain/alarms/alarmKinds.ts';
 import { isNoticeKind } from './noticeKinds.ts';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import { type ConfiguredKeys, type KeyIdentity, ownerIdOf } from '../../identity/apiKeys.ts';
 import { authorize } from '../../identity/authorize.ts';
 import type { IdentityProvider } from '../../identity/identityProvider.ts';

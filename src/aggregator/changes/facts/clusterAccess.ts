@@ -1,9 +1,9 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { ExplainedFinding } from '../../../contract/findingCatalog.ts';
 import type { Quorum } from '../../../contract/model/cluster.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { ClusterReplication } from '../../../contract/model/storage/replicationJob.ts';
 import type { ServedStorage } from '../../../contract/model/storage/storageNeeds.ts';
+import type { ExplainedFinding } from '../../../contract/operate/findingCatalog.ts';
 import type { GuestConditions } from '../../../domain/states/guestConditions.ts';
 import type { ActiveMigration } from '../../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveEndpoint, PveParams } from '../../../pve/pveClient.ts';

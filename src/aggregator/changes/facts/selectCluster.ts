@@ -1,4 +1,4 @@
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import { ChangeRejectedError } from './changeRejectedError.ts';
 import { changeServiceMessages } from './changeServiceMessages.ts';
 import type { IntentCluster } from './clusterAccess.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { Emitter, type Event } from '../../../base/event.ts';
 import type { Logger } from '../../../base/logger.ts';
-import { allClusters, type ClusterLimit } from '../../../contract/clusterLimit.ts';
+import { allClusters, type ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply } from '../../../contract/intent/plan.ts';
 import type { TaskLog } from '../../../contract/intent/taskLog.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { lenientRows } from '../../../contract/lenient.ts';
 import type { GuestProfile } from '../../../contract/model/guests/guestProfile.ts';
+import { lenientRows } from '../../../contract/schemas/lenient.ts';
 import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 
 /** The stored form of the inspections of backups. It holds IDs and disks, but no other part of a configuration. */

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { StorageForecasts } from '../../../contract/attentionRoutes.ts';
+import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.ts';
 import type { AdvisoryEvidence, FillingDatastore } from '../../../domain/advisories/checkEvidence.ts';
 import type { BackupServers } from '../backupServers/backupServers.ts';
 import type { FleetCollector } from '../collector.ts';

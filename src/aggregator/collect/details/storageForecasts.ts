@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { forEachBounded } from '../../../base/forEachBounded.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { StorageForecasts } from '../../../contract/attentionRoutes.ts';
+import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import type { StorageForecast } from '../../../contract/model/storage/storageForecast.ts';

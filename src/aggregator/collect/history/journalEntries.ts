@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { type AuditEntry, auditedChangeSchema } from '../../../contract/intent/audit.ts';
-import { lenientRows, lenientText } from '../../../contract/lenient.ts';
 import { type HistoryEntry, settingChangeSchema, withoutFreeText } from '../../../contract/model/history.ts';
+import { lenientRows, lenientText } from '../../../contract/schemas/lenient.ts';
 import { parseUpid } from '../../../pve/upid.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import type { OwnChange } from '../guestConfigs/compareSettings.ts';

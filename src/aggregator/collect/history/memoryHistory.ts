@@ -1,5 +1,5 @@
 import { type Clock, systemClock } from '../../../base/clock.ts';
-import { canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import type { FleetEvent } from '../../../contract/model/fleetEvent.ts';
 import { pollingEventName, recordingStartSubject } from '../../../contract/model/fleetEvent.ts';
 import type { HistoryEntry } from '../../../contract/model/history.ts';

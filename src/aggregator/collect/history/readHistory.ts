@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { groupBy } from '../../../base/groupBy.ts';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import type { AuditEntry } from '../../../contract/intent/audit.ts';
 import {
   type HistoryEntry,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lenientRows } from '../../../contract/lenient.ts';
+import { lenientRows } from '../../../contract/schemas/lenient.ts';
 import { type GuestIdentity, guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 import { isLaterTask } from '../../../pve/upid.ts';
 

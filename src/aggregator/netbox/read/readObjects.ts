@@ -1,5 +1,5 @@
 import { isRecord } from '../../../base/parseJson.ts';
-import type { NetBoxObject } from '../../../contract/netboxObjects.ts';
+import type { NetBoxObject } from '../../../contract/netbox/netboxObjects.ts';
 import { type ActualObject, sourceInfoOf } from '../../../netbox/actual.ts';
 import { kindDefinitions } from '../../../netbox/kinds.ts';
 import type { NetBoxClient } from '../netboxClient.ts';

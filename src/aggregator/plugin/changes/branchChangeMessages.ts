@@ -4,7 +4,7 @@ import {
   losesData,
   uncheckedDetail,
   weakens,
-} from '../../../contract/findingCatalog.ts';
+} from '../../../contract/operate/findingCatalog.ts';
 
 /** Rejections, warnings and results for the changes that the NetBox plugin sends. */
 export const branchChangeMessages = defineFindings('branchChange', {

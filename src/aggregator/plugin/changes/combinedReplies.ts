@@ -1,9 +1,9 @@
 import { joinSentences, plainText } from '../../../base/text.ts';
-import { worstFirst } from '../../../contract/finding.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../../contract/intent/run.ts';
+import { worstFirst } from '../../../contract/operate/finding.ts';
 import { mostSevere } from '../../changes/checks/feasibility/findings.ts';
 import {
   type CheckResult,

@@ -1,5 +1,5 @@
-import { explain } from '../../../contract/findingCatalog.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
+import { explain } from '../../../contract/operate/findingCatalog.ts';
 import { splitNotes } from '../../../netbox/desired/notes.ts';
 import { fingerprintOf } from '../../../netbox/reconcile/valueFingerprint.ts';
 import { type CheckResult, warning } from '../../changes/checks/findings/checkResult.ts';

@@ -1,9 +1,9 @@
 import { isDiskKey } from '../../../base/deviceKeys.ts';
 import { parseDisk, parseDisks, sizeGibOf } from '../../../base/guestDisk.ts';
 import { isRecord } from '../../../base/parseJson.ts';
-import { explain } from '../../../contract/findingCatalog.ts';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
+import { explain } from '../../../contract/operate/findingCatalog.ts';
 import { type CheckResult, warning } from '../../changes/checks/findings/checkResult.ts';
 import { checkMessages } from '../../changes/checks/findings/findingMessages.ts';
 import { configuredCpus } from '../../changes/checks/settings/netBoxFields.ts';

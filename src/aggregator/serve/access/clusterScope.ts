@@ -1,7 +1,11 @@
+import {
+  type ClusterLimit,
+  canAccessCluster,
+  limitedKeyReason,
+} from '../../../contract/access/clusterLimit.ts';
 import type { Access } from '../../../contract/access/grants.ts';
-import { type ClusterLimit, canAccessCluster, limitedKeyReason } from '../../../contract/clusterLimit.ts';
+import type { RouteScope } from '../../../contract/http/routeDefinition.ts';
 import type { Permission } from '../../../contract/intent/permissions.ts';
-import type { RouteScope } from '../../../contract/routeDefinition.ts';
 import { authorize } from '../../identity/authorize.ts';
 import { narrowAccess } from '../../identity/combineGrants.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';

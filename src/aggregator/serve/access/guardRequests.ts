@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
+import type { RouteScope } from '../../../contract/http/routeDefinition.ts';
 import type { Permission } from '../../../contract/intent/permissions.ts';
 import { pluginPageRoutes } from '../../../contract/plugin/pluginPageRoutes.ts';
-import type { RouteScope } from '../../../contract/routeDefinition.ts';
 import type { KeyIdentity } from '../../identity/apiKeys.ts';
 import type { OpenResponses } from '../stream/openResponses.ts';
 import type { AccessCheck } from './accessCheck.ts';

@@ -1,4 +1,4 @@
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import { emptyRecords, type FleetDelta, type FleetRecords } from '../../../contract/model/fleet.ts';
 import { fleetListNames } from '../../../contract/model/fleetLists.ts';
 import type { FleetCollector } from '../../collect/collector.ts';

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { apiKeyHeader } from '../../../contract/routeDefinition.ts';
+import { apiKeyHeader } from '../../../contract/http/routeDefinition.ts';
 
 /**
  * Returns the API key of a request. A bearer token counts only where the route allows it, because on other routes it

@@ -1,5 +1,5 @@
+import { routes } from '../../../contract/fleet/routes.ts';
 import { fleetError } from '../../../contract/model/createFleetError.ts';
-import { routes } from '../../../contract/routes.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { failureOf, joinRows, malformedCount, malformedEntriesText, rowsOf } from '../queryClusters.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';

@@ -1,4 +1,4 @@
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import type {
   HaSectionError,
   HaStatusItem,

@@ -1,4 +1,4 @@
-import { mcpRoutes } from '../../../contract/mcpRoutes.ts';
+import { mcpRoutes } from '../../../contract/fleet/mcpRoutes.ts';
 import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { handleMcpRequest } from './handleMcpRequest.ts';

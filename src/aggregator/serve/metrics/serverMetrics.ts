@@ -1,5 +1,5 @@
 import { productVersion } from '../../../base/productVersion.ts';
-import type { StoreState } from '../../../contract/metaRoutes.ts';
+import type { StoreState } from '../../../contract/http/metaRoutes.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { ChannelStatus } from '../../alarms/notifications/channelWorker.ts';
 import { severitySamples } from './clusterMetrics.ts';

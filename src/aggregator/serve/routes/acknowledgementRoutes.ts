@@ -1,5 +1,8 @@
 import type { FastifyRequest } from 'fastify';
-import { type AcknowledgeRequest, acknowledgementRoutes } from '../../../contract/acknowledgementRoutes.ts';
+import {
+  type AcknowledgeRequest,
+  acknowledgementRoutes,
+} from '../../../contract/alarms/acknowledgementRoutes.ts';
 import type { SharedAcknowledgement } from '../../../contract/model/alarms/acknowledgement.ts';
 import { baseAlarmId } from '../../../contract/model/alarms/suppressionScope.ts';
 import { kindOfAlarmId } from '../../../domain/alarms/alarmIds.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
+import { alarmRoutes } from '../../../contract/alarms/alarmRoutes.ts';
 import {
   type AlarmSeverity,
   alarmSeverities,

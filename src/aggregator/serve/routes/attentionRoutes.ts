@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
-import { type Attention, attentionRoutes as routes } from '../../../contract/attentionRoutes.ts';
+import { type Attention, attentionRoutes as routes } from '../../../contract/alarms/attentionRoutes.ts';
 import {
   attentionItems,
   describeGaps,

@@ -1,10 +1,10 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { replicationOf } from '../../../contract/model/replicationOf.ts';
 import type { BackupServer } from '../../../contract/model/storage/backupServer.ts';
 import type { DataLoss, LossTarget } from '../../../contract/model/storage/dataLoss.ts';
-import { routes } from '../../../contract/routes.ts';
 import type { LossCluster } from '../../../domain/backups/predictDataLoss.ts';
 import { findFailedStorages, predictDataLoss } from '../../../domain/backups/predictDataLoss.ts';
 import { isRejection } from '../../../domain/states/freshnessStates.ts';

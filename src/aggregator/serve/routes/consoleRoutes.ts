@@ -1,4 +1,4 @@
-import { consoleRoutes } from '../../../contract/consoles.ts';
+import { consoleRoutes } from '../../../contract/operate/consoles.ts';
 import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import type { ConsoleService } from '../../changes/workflows/consoleProxy/consoleService.ts';
 import { apiErrorMessages } from '../apiErrorMessages.ts';

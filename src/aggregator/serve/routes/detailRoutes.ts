@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import type { FailedTasks } from '../../../contract/model/failedTasks.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
@@ -7,7 +8,6 @@ import type { ClusterNode } from '../../../contract/model/node.ts';
 import { defaultJournalLines } from '../../../contract/model/nodeJournal.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
-import { routes } from '../../../contract/routes.ts';
 import { worstCoverageFirst } from '../../../domain/queries/backupOrder.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ClusterApiClient } from '../../collect/clusterApiClient.ts';

@@ -1,8 +1,8 @@
-import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
+import { attentionRoutes } from '../../../contract/alarms/attentionRoutes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
+import { snapshotHeader, snapshotInParts } from '../../../contract/fleet/stream.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OutageCheck } from '../../../contract/model/nodeOutage.ts';
-import { routes } from '../../../contract/routes.ts';
-import { snapshotHeader, snapshotInParts } from '../../../contract/stream.ts';
 import { describeRemedies } from '../../../domain/alarms/remedies.ts';
 import { predictionFixes } from '../../../domain/fixes/predictionFixes.ts';
 import { managingSteps } from '../../../domain/fixes/unmanagedFixes.ts';

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import { dayMs } from '../../../base/units.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import { expandRoles } from '../../../contract/access/roles.ts';
-import { canAccessCluster } from '../../../contract/clusterLimit.ts';
 import { allRequestActions } from '../../../contract/intent/approvalRequest.ts';
 import { identityRoutes } from '../../../contract/intent/identity.ts';
 import { actorSchema, permissionWarning } from '../../../contract/intent/permissions.ts';

@@ -1,9 +1,9 @@
 import type { FastifyRequest } from 'fastify';
-import { worstFirst } from '../../../contract/finding.ts';
 import type { IntentDiff } from '../../../contract/intent/diff.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import type { PlanReply } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun } from '../../../contract/intent/run.ts';
+import { worstFirst } from '../../../contract/operate/finding.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { drainProposal } from '../../changes/checks/consequences/drainProposal.ts';

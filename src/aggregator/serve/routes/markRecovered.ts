@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { DataLoss } from '../../../contract/model/storage/dataLoss.ts';
 import { copyOf } from '../../changes/checks/guards/duplicates/copyReader.ts';

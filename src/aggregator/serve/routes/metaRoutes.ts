@@ -1,6 +1,6 @@
 import { productVersion } from '../../../base/productVersion.ts';
-import type { StoreState } from '../../../contract/metaRoutes.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
+import type { StoreState } from '../../../contract/http/metaRoutes.ts';
 import type { StoreHealth } from '../../store/storeHealth.ts';
 import { type OpenApiDocument, openApiDocument } from '../openApi.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../base/clock.ts';
-import { metricsRoutes } from '../../../contract/metricsRoutes.ts';
+import { metricsRoutes } from '../../../contract/fleet/metricsRoutes.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { NotificationService } from '../../alarms/notifications/notificationService.ts';
 import type { BackupServers } from '../../collect/backupServers/backupServers.ts';

@@ -1,4 +1,4 @@
-import { type NetBoxState, netboxRoutes } from '../../../contract/netboxRoutes.ts';
+import { type NetBoxState, netboxRoutes } from '../../../contract/netbox/netboxRoutes.ts';
 import { authorize } from '../../identity/authorize.ts';
 import { NetBoxRunError } from '../../netbox/netboxRun.ts';
 import { NetBoxBusyError, type NetBoxSyncService } from '../../netbox/netboxSyncService.ts';

@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
-import { type ExplainedFinding, explanationsOf } from '../../../contract/findingCatalog.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
+import { type ExplainedFinding, explanationsOf } from '../../../contract/operate/findingCatalog.ts';
 import { operationRoutes, toWireStep } from '../../../contract/operate/operationRoutes.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import {
   activeGuestTerms,

@@ -1,5 +1,5 @@
+import { notificationRoutes } from '../../../contract/alarms/notificationRoutes.ts';
 import { baseAlarmId } from '../../../contract/model/alarms/suppressionScope.ts';
-import { notificationRoutes } from '../../../contract/notificationRoutes.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import { toChannelDelivery } from '../../alarms/notifications/deliveryStatus.ts';
 import type { NotificationService } from '../../alarms/notifications/notificationService.ts';

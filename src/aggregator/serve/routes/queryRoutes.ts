@@ -1,8 +1,8 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import type { FleetBackups } from '../../../contract/model/storage/backupCoverage.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { explainUnknownFilter, needsProtectionData } from '../../../domain/queries/filters.ts';
 import { queryNodes, queryStorages, summarizeCluster } from '../../../domain/queries/fleetQueries.ts';

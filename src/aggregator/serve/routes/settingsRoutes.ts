@@ -1,4 +1,4 @@
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import { settingsRoutes } from '../../../contract/intent/settings.ts';
 import { authorize, wholeFleet } from '../../identity/authorize.ts';
 import {

@@ -4,7 +4,7 @@ import {
   acknowledgementRoutes as routes,
   type SilenceRequest,
   silencePermissions,
-} from '../../../contract/acknowledgementRoutes.ts';
+} from '../../../contract/alarms/acknowledgementRoutes.ts';
 import type { IntentionallyOffMark, Silence } from '../../../contract/model/alarms/acknowledgement.ts';
 import { alarmKinds } from '../../../domain/alarms/alarmKinds.ts';
 import { backupServerKinds } from '../../../domain/alarms/kinds/serverKinds.ts';

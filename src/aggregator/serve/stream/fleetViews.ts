@@ -1,5 +1,5 @@
 import type { Disposable } from '../../../base/lifecycle.ts';
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import type { AlarmUpdates } from '../../alarms/engine/alarmFeed.ts';
 import { LimitedCollector, type StreamSource } from './limitedCollector.ts';
 import { defaultStreamLimits, StreamHub, type StreamHubOptions } from './streamHub.ts';

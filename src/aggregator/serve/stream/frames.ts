@@ -1,15 +1,15 @@
 import {
+  type FleetStreamEventName,
+  type FleetStreamEvents,
+  fleetStreamSchemas,
+  formatEventId,
+} from '../../../contract/fleet/stream.ts';
+import {
   emptyRecords,
   type FleetPart,
   type FleetRecords,
   type FleetSnapshot,
 } from '../../../contract/model/fleet.ts';
-import {
-  type FleetStreamEventName,
-  type FleetStreamEvents,
-  fleetStreamSchemas,
-  formatEventId,
-} from '../../../contract/stream.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { serializeSnapshot } from '../serializeSnapshot.ts';
 

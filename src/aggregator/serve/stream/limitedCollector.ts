@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { Emitter, type Event } from '../../../base/event.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
-import { type ClusterLimit, canAccessCluster } from '../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../contract/access/clusterLimit.ts';
 import type { FleetDelta, FleetRecords, FleetSnapshot } from '../../../contract/model/fleet.ts';
 import type { ClusterReader, FleetCollector } from '../../collect/collector.ts';
 import { limitChanges, limitRecords } from '../access/limitedFleet.ts';

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { type Kysely, sql, type Transaction } from 'kysely';
 import type { Clock } from '../../../base/clock.ts';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import type {
   AuditEntry,
   AuditQuery,

@@ -1,4 +1,4 @@
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import type { FleetEventKind } from '../../../contract/model/fleetEvent.ts';
 import type { HistoryEntry, HistoryKind } from '../../../contract/model/history.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { confirmationPreviewSchema } from '../../../contract/intent/guestConfirmation.ts';
-import { lazyObject } from '../../../contract/lazyObject.ts';
+import { lazyObject } from '../../../contract/schemas/lazyObject.ts';
 
 /** What a request stores about the confirmation of a guest. */
 export const requestedConfirmationSchema = lazyObject(() => ({

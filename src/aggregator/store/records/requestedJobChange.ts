@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { jobChangeSchema, retentionSummarySchema } from '../../../contract/intent/jobChange.ts';
-import { lazyObject } from '../../../contract/lazyObject.ts';
+import { lazyObject } from '../../../contract/schemas/lazyObject.ts';
 
 /** What a request stores about the change of a backup job. */
 export const requestedJobChangeSchema = lazyObject(() => ({

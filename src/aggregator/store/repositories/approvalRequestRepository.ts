@@ -1,6 +1,6 @@
 import type { Insertable, Kysely, Updateable } from 'kysely';
 import { parseJson } from '../../../base/parseJson.ts';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import {
   type GuestSnapshot,
   guestSnapshotSchema,

@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import { compileOnce, type Parameter } from '../database/compileOnce.ts';
 import type { RollingUpdatesTable, StoreSchema } from '../database/schema.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';

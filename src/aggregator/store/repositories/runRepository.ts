@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Kysely, Updateable } from 'kysely';
-import type { ClusterLimit } from '../../../contract/clusterLimit.ts';
+import type { ClusterLimit } from '../../../contract/access/clusterLimit.ts';
 import { compileOnce } from '../database/compileOnce.ts';
 import type {
   IntentRunItemRow,

@@ -4,9 +4,10 @@ import { systemClock } from '../../../base/clock.ts';
 import { formatDuration } from '../../../base/format.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
 import { isUnsupportedRoute, readServerFeature, ServerRejectionError } from '../../../client/apiCaller.ts';
-import { acknowledgementRoutes } from '../../../contract/acknowledgementRoutes.ts';
-import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
-import { limitedKeyReason } from '../../../contract/clusterLimit.ts';
+import { limitedKeyReason } from '../../../contract/access/clusterLimit.ts';
+import { acknowledgementRoutes } from '../../../contract/alarms/acknowledgementRoutes.ts';
+import { attentionRoutes } from '../../../contract/alarms/attentionRoutes.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import {
   sharedAcknowledgementSchema,
   silenceSchema,
@@ -19,7 +20,6 @@ import {
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { mountMarkName } from '../../../contract/model/alarms/suppressionScope.ts';
 import { dataStatusSchema } from '../../../contract/model/fleetQueries.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { advisoryIdOf } from '../../../domain/alarms/alarmIds.ts';
 import { procedures } from '../../../domain/alarms/procedures.ts';

@@ -1,5 +1,5 @@
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
-import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
+import { attentionRoutes } from '../../../contract/alarms/attentionRoutes.ts';
 import { printNotes } from '../../commandLine.ts';
 import { exitCodes } from '../../exitCodes.ts';
 import { defineCommand, withCluster } from '../common/operatorCommand.ts';

@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import { isUnsupportedRoute, longTimeoutMs } from '../../../client/apiCaller.ts';
-import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
+import { alarmRoutes } from '../../../contract/alarms/alarmRoutes.ts';
 import { evidenceMessages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import { evidenceLines, splitTitle } from '../../../domain/alarms/evidence/evidenceText.ts';
 import { incidentReport } from '../../../domain/alarms/evidence/incidentReport.ts';

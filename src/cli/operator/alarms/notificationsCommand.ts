@@ -1,5 +1,5 @@
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
-import { notificationRoutes } from '../../../contract/notificationRoutes.ts';
+import { notificationRoutes } from '../../../contract/alarms/notificationRoutes.ts';
 import { deliveryLines } from '../../../domain/notifications/deliveryText.ts';
 import { deliveryTextMessages } from '../../../domain/notifications/deliveryTextMessages.ts';
 import { CommandError } from '../../commandLine.ts';

@@ -3,7 +3,7 @@ import { formatAge, formatCoarseDuration } from '../../../base/format.ts';
 import { utcOffsetMinutes } from '../../../base/formatTime.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import {
   backupHealthState,
   backupTotals,

@@ -1,5 +1,5 @@
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { planJobRun } from '../../../ui/backups/planJobRun.ts';
 import { CommandError } from '../../commandLine.ts';
 import { defineCommand, withRunOptions } from '../common/operatorCommand.ts';

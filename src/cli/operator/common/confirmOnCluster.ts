@@ -1,5 +1,5 @@
 import { systemClock } from '../../../base/clock.ts';
-import type { Finding } from '../../../contract/finding.ts';
+import type { Finding } from '../../../contract/operate/finding.ts';
 import { withPreview } from '../../../ui/changes/applyConfirmation.ts';
 import { readServerProtection } from '../../../ui/flows/protection.ts';
 import { clusterConfirmation } from '../../../ui/operations/operationConfirmation.ts';

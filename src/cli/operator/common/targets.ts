@@ -1,8 +1,8 @@
 import { joinSentences } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import type { DataStatus, GuestQueryResult, GuestState } from '../../../contract/model/fleetQueries.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { CommandError, printNotes, UnknownAnswerError } from '../../commandLine.ts';
 import type { ServerConnection } from '../../serverConnection.ts';

@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { type ClusterEntry, FleetModel, toFleetId } from '../../../domain/fleet/fleetModel.ts';
 import type { FleetSource } from '../../../domain/store/fleetSource.ts';
 import { FleetStore } from '../../../domain/store/fleetStore.ts';

@@ -1,5 +1,5 @@
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import type { GuestState } from '../../../contract/model/fleetQueries.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import { parseSource } from '../../../ui/documents/sourceTree.ts';
 import { CommandError } from '../../commandLine.ts';
 import { exitCodes } from '../../exitCodes.ts';

@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { systemClock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import { readAlarms } from '../../readAlarms.ts';
 import { readSavedServers } from '../../savedServers.ts';
 import { type ServerConnection, withServer } from '../../serverConnection.ts';

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { haCommandMessages } from '../../../ui/flows/operations/haCommandMessages.ts';
 import { recoverySteps } from '../../../ui/operations/recovery.ts';

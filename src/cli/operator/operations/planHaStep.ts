@@ -1,8 +1,8 @@
 import { joinSentences } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
-import { routes } from '../../../contract/routes.ts';
 import { fetchPreview, previewLines } from '../../../ui/operations/consequenceText.ts';
 import { groupOptions, groupToDraft, ruleOptions, ruleToDraft } from '../../../ui/operations/haDrafts.ts';
 import { consequenceFindings } from '../../../ui/preview/releasedFindings.ts';

@@ -1,12 +1,12 @@
 import { formatBytes, formatPercent } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import { readServerFeature } from '../../../client/apiCaller.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import {
   type ClusterSummary,
   type GuestState,
   guestQuerySchema,
 } from '../../../contract/model/fleetQueries.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { queryMessages } from '../../../domain/queries/queryMessages.ts';
 import { formatBackedUpCount } from '../../../domain/summary/countBackups.ts';

@@ -1,6 +1,8 @@
 import { systemClock } from '../../../base/clock.ts';
 import { formatDayAndTime } from '../../../base/formatTime.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { guestLabel, guestTitle } from '../../../contract/guestName.ts';
 import {
   backupJobPrefix,
@@ -8,8 +10,6 @@ import {
   replicationSchedulePrefix,
 } from '../../../contract/model/fleetEvent.ts';
 import { type HistoryEntry, type HistoryGap, historyEntrySchema } from '../../../contract/model/history.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
-import { routes } from '../../../contract/routes.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { changeResult, isChange, whoText } from '../../../ui/history/changeText.ts';
 import { changeText, subjectText } from '../../../ui/history/eventRows.ts';

@@ -1,14 +1,14 @@
 import { delay, systemClock } from '../../../base/clock.ts';
 import { isUnsupportedRoute, longTimeoutMs } from '../../../client/apiCaller.ts';
-import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
+import { attentionRoutes } from '../../../contract/alarms/attentionRoutes.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import type { NodeStopCheck } from '../../../contract/model/fleetQueries.ts';
 import {
   type MaintenanceReadiness,
   maintenanceReadinessSchema,
 } from '../../../contract/model/maintenance.ts';
 import { type WhatIf, whatIfSchema } from '../../../contract/model/whatIf.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
-import { routes } from '../../../contract/routes.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { sidOf } from '../../../ha/prediction/guestIds.ts';
 import { failureVerdict, isOnlyNode } from '../../../ui/prediction/failureVerdict.ts';

@@ -1,11 +1,11 @@
 import { formatAge, formatBytes, formatDuration, formatPercent } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import { guestStateSchema } from '../../../contract/model/fleetQueries.ts';
 import { type GuestFacts, guestReplicationSchema } from '../../../contract/model/guests/guestFacts.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
-import { routes } from '../../../contract/routes.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { guestBackupState } from '../../../domain/states/backupStates.ts';
 import { replicationStates } from '../../../ui/guest/guestFactsPart.ts';

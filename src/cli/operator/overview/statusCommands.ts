@@ -1,6 +1,6 @@
 import { systemClock } from '../../../base/clock.ts';
+import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import { identityRoutes } from '../../../contract/intent/identity.ts';
-import { queryRoutes } from '../../../contract/queryRoutes.ts';
 import { isListedAlarm } from '../../../domain/alarms/alarmProminence.ts';
 import { printNotes } from '../../commandLine.ts';
 import { exitCodes } from '../../exitCodes.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText } from '../../schemas/lenient.ts';
 import { alarmSeverities } from './alarmSeverity.ts';
 import { silenceScheduleSchema } from './silenceSchedule.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /** What was logged, what else failed, and what changed around the start of an alarm. Times are epoch milliseconds. */
 

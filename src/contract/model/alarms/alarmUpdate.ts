@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { safeLinePattern } from '../../../base/shellLine.ts';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
-import { pageActionSchema } from '../../pageElements.ts';
+import { pageActionSchema } from '../../pages/pageElements.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText } from '../../schemas/lenient.ts';
 import { silenceSchema } from './acknowledgement.ts';
 import { evidenceField } from './alarmEvidence.ts';
 import { explainedByField, fleetAlarmSchema } from './fleetAlarm.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
 
 /** The weekly schedule of a repeating silence. */
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../../schemas/lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { backupAvailabilitySchema } from '../storage/backupAvailability.ts';
 import { guestLocalResourcesSchema } from './guestLocalResources.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientRows } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientRows } from '../../schemas/lenient.ts';
 
 /** The addresses of a cluster's guests. A guest that is not listed has not been indexed yet. */
 export const guestAddressesSchema = lazyObject(() => ({

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
 import { wireName } from '../../wireNames.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
 import { backupVerdictSchema, unprovenSchema } from '../storage/backupAvailability.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientFlag, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientFlag, lenientText, openEnum } from '../../schemas/lenient.ts';
 import { replicaSchema } from '../storage/replication.ts';
 
 /** The storages, devices and paths that bind a guest to a node. */

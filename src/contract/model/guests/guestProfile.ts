@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientRows, lenientText } from '../../schemas/lenient.ts';
 
 /** What must be known about a guest to predict its loss and to recover it. It contains no secrets. */
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { configSchemaMessages } from '../../config/configSchemaMessages.ts';
-import { lazyObject, lazyStrictObject } from '../../lazyObject.ts';
-import { lenientRows } from '../../lenient.ts';
+import { lazyObject, lazyStrictObject } from '../../schemas/lazyObject.ts';
+import { lenientRows } from '../../schemas/lenient.ts';
 import { wireName } from '../../wireNames.ts';
 
 /** The query and the response of the search for guests by IP or MAC address. */

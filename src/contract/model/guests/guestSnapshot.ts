@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientText } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientText } from '../../schemas/lenient.ts';
 import { fleetErrorSchema } from '../fleetError.ts';
 
 /** A snapshot's configuration, as returned by `GET /fleet/clusters/{cluster}/guests/{vmid}/snapshots/{snapshot}`. */

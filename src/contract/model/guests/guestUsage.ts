@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientRows } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows } from '../../schemas/lenient.ts';
 
 /** The values of a cluster's guests that the fleet records omit. */
 export const guestUsageSchema = lazyObject(() => ({

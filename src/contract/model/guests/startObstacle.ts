@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /** The things that a guest's configuration names, and that its node lacks. */
 

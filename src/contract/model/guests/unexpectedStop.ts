@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
 
 /** A guest that stopped without a Proxmox task that requested it. */
 export const unexpectedStopSchema = lazyObject(() => ({

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /** The overall result of a guest's backups. */
 export const backupHealthSchema = openEnum(['missing', 'atRisk', 'awaitingFirst', 'ok']).describe(

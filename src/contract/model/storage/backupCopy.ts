@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../../schemas/lenient.ts';
 import { backupVerdictSchema, unprovenSchema } from './backupAvailability.ts';
 
 /** Where backups are kept, and in what condition. Times are epoch milliseconds. */

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
 import { certificateSchema } from '../fleetError.ts';
 
 /** A Proxmox Backup Server with its datastores and jobs. Times are epoch milliseconds. */

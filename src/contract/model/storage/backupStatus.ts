@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientRows, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
 import { exposedBackupsSchema } from './exposedBackups.ts';
 
 /** The backup jobs of a cluster, and whether they run as scheduled. Times are epoch milliseconds. */

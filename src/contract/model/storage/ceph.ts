@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientFlag, lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientFlag, lenientNumber, lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /**
  * Schemas of a cluster's Ceph status. A list that cannot be parsed completely is `null`, because a missing row would

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /** How far a test restore got, from worst to best. `failed`: the backup could not be restored. */
 export const restoreTestStages = ['failed', 'restored', 'started', 'agentAnswered'] as const;

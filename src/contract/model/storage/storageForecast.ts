@@ -1,6 +1,6 @@
 import type * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
-import { lenientNumber, lenientText, openEnum } from '../../lenient.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
+import { lenientNumber, lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /** A storage's trend over the last month. */
 export const storageForecastSchema = lazyObject(() => ({

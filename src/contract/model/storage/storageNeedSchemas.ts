@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { lazyObject } from '../../lazyObject.ts';
+import { lazyObject } from '../../schemas/lazyObject.ts';
 
 /** What storages depend on, as far as Proxmox's lists do not show it. */
 

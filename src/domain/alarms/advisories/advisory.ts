@@ -1,5 +1,5 @@
 import type { Message } from '../../../base/messageCatalog.ts';
-import type { AttentionKind } from '../../../contract/attentionRoutes.ts';
+import type { AttentionKind } from '../../../contract/alarms/attentionRoutes.ts';
 import type { AdvisoryDetails } from '../../../contract/model/alarms/alarmUpdate.ts';
 
 /** The findings that become advisories: alarms about a coming problem, which only channels that opt in receive. */

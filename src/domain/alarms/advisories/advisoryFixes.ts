@@ -1,5 +1,5 @@
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { defaultStorage } from '../../model/systemDisk.ts';
 import { nameText } from '../../text/labels.ts';
 import {

@@ -3,7 +3,7 @@ import { formatNameList } from '../../../base/format.ts';
 import { joinSentences } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { operationBlocker, toOperationConditions } from '../../../contract/operate/preconditions.ts';
-import type { ActionButton, PageAction } from '../../../contract/pageElements.ts';
+import type { ActionButton, PageAction } from '../../../contract/pages/pageElements.ts';
 import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
 import type { Alarm } from '../alarm.ts';
 import type { AlarmSource } from '../alarmSource.ts';

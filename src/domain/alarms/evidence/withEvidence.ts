@@ -10,7 +10,7 @@ import type {
   RecentChange,
   SubjectEvidence,
 } from '../../../contract/model/alarms/alarmEvidence.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { toFleetId } from '../../model/fleetIds.ts';
 import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
 import { activationAdvice } from '../../states/storageStates.ts';

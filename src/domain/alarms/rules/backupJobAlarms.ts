@@ -3,7 +3,7 @@ import { formatDayAndTime } from '../../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
 import type { BackupJob, BackupStatus, StalledBackup } from '../../../contract/model/storage/backupStatus.ts';
 import type { LostMount } from '../../../contract/model/storage/storageNeeds.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { lostMountsOf } from '../../model/dependencies.ts';
 import { backupStateMessages } from '../../states/backupStateMessages.ts';
 import { hasUsableBackup } from '../../states/backupStates.ts';

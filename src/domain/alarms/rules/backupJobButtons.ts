@@ -1,7 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import type { BackupJob } from '../../../contract/model/storage/backupStatus.ts';
 import { defaultBackupSchedule } from '../../../contract/operate/guest/backupJobs.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { lostMountsOf } from '../../model/dependencies.ts';
 import type { RelatedRecordLookup } from '../../model/relatedRecordLookup.ts';
 import { operationButton, presetButton, rootButton } from '../../text/operationButtons.ts';

@@ -1,7 +1,7 @@
 import { joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
 import type { Ceph, CephStorage } from '../../../contract/model/storage/ceph.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { categoryOf } from '../../../ha/ceph/cephChecks.ts';
 import { cephIoOf } from '../../../ha/ceph/cephIo.ts';

@@ -5,7 +5,7 @@ import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
 import { mountMarkName, parseMountMarkName } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { FailingTask, HealthChecks } from '../../../contract/model/healthChecks.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { adviceForError } from '../../states/errorAdvice.ts';
 import { isNotReporting } from '../../states/nodeStates.ts';
 import { nameText } from '../../text/labels.ts';

@@ -1,4 +1,4 @@
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { confirmGuestMessages as messages } from './confirmGuestMessages.ts';
 

@@ -3,7 +3,7 @@ import { joinSentences } from '../../../base/text.ts';
 import { reconnectMessages } from '../../../contract/config/reconnectMessages.ts';
 import { reconnectCommandLine } from '../../../contract/config/recoveryCommandLines.ts';
 import type { FleetError } from '../../../contract/model/fleetError.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { defaultTimedText, timedText } from '../../../contract/timedText.ts';
 import type { ModelConnection } from '../../model/fleetRecordLookup.ts';
 import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';

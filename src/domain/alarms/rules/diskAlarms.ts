@@ -9,7 +9,7 @@ import {
   countDangerousFailures,
   zfsPoolCondition,
 } from '../../../contract/model/storage/zfsPoolCondition.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { diskStorages } from '../../states/guestConditions.ts';
 import { metadataState, zfsPoolState } from '../../states/poolStates.ts';

@@ -1,4 +1,4 @@
-import { type CountdownMilestone, countdownText } from '../../../contract/countdown.ts';
+import { type CountdownMilestone, countdownText } from '../../../contract/pages/countdown.ts';
 import {
   fenceTimeSeconds,
   recoveryTimeAfterTakeoverSeconds,

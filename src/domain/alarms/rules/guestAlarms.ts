@@ -2,7 +2,7 @@ import { formatNameList } from '../../../base/format.ts';
 import type { MessageFormat } from '../../../base/messageCatalog.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import type { StateView } from '../../../contract/stateView.ts';
 import { timedText } from '../../../contract/timedText.ts';
 import { mayBeTransient } from '../../model/guestTransitions.ts';

@@ -1,5 +1,5 @@
 import { safeLinePattern } from '../../../base/shellLine.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { bootOffCommand } from '../../backups/guestCommands.ts';
 import { commandButtons } from '../../text/operationButtons.ts';
 import type { AlarmContext } from '../alarmContext.ts';

@@ -4,7 +4,7 @@ import { joinSentences } from '../../../base/text.ts';
 import { recoverCommandLine } from '../../../contract/config/recoveryCommandLines.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { LostGuestSummary } from '../../../contract/model/healthChecks.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';

@@ -2,7 +2,7 @@ import { formatBytes, formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import type { LostMount } from '../../../contract/model/storage/storageNeeds.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
 import { commandButtons } from '../../text/operationButtons.ts';
 import { type Alarm, clusterAlarm } from '../alarm.ts';

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../../base/text.ts';
 import type { Quorum } from '../../../contract/model/cluster.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { timedText } from '../../../contract/timedText.ts';
 import { votesForQuorum } from '../../../ha/quorumMargin.ts';
 import { plannedOutageMs } from '../../model/nodeOutages.ts';

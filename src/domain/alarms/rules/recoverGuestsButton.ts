@@ -1,4 +1,4 @@
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { alarmMessages } from '../alarmMessages.ts';
 
 /** Returns the button that plans the recovery of the guests of a cluster or a node. */

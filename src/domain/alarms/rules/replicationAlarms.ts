@@ -6,7 +6,7 @@ import { holdsNewerData, jobsWithProblems, noReplication } from '../../../contra
 import { formatReplicationError, hasDiverged } from '../../../contract/model/storage/replicationError.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import { hasJobFailed } from '../../../contract/model/storage/replicationJobState.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { adviceForError } from '../../states/errorAdvice.ts';
 import type { StateLabel } from '../../states/states.ts';
 import { nameText } from '../../text/labels.ts';

@@ -1,6 +1,6 @@
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
 import type { GuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { operationButton, presetButton, rootButton } from '../../text/operationButtons.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmMessages } from '../alarmMessages.ts';

@@ -1,5 +1,5 @@
 import { compareNatural, plainText } from '../../../base/text.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import type { Finding, FindingCode } from '../../../ha/checks/finding.ts';
 import { isRejected } from '../../../ha/prediction/clusterSnapshot.ts';
 import { isProblemTone, type StateLabel } from '../../states/states.ts';

@@ -6,7 +6,7 @@ import { joinSentences, plainText } from '../../../base/text.ts';
 import { storageOfVolume } from '../../../base/volumeId.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { GuestObstacle } from '../../../contract/model/guests/startObstacle.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { describeObstacle } from '../../../ha/localResources/checkObstacles.ts';
 import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
 import { nameText } from '../../text/labels.ts';

@@ -1,6 +1,6 @@
 import { shellLine } from '../../../base/shellLine.ts';
 import { isStartableService } from '../../../contract/operate/startableServices.ts';
-import type { ActionButton } from '../../../contract/pageElements.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
 import { commandButtons, presetButton, rootButton } from '../../text/operationButtons.ts';
 import { operationLabelMessages } from '../../text/operationLabelMessages.ts';

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { plainText } from '../../../base/text.ts';
-import type { PageAction } from '../../../contract/pageElements.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import { tlsPromptMessages } from '../../connections/tlsPromptMessages.ts';
 import { prepareDisableHttps, withoutVerification } from '../../connections/tlsSettings.ts';
 import { confirmUnverified } from '../../connections/trustCertificate.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { suggestBackupServers } from '../../../contract/config/backupServerSetup.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import { backupServerSetupMessages as messages } from '../../../ui/flows/backupServers/backupServerSetupMessages.ts';
 import { setUpBackupServers } from '../../../ui/flows/backupServers/setUpBackupServers.ts';
 import type { Host } from '../../../ui/host/host.ts';

@@ -1,6 +1,6 @@
 import { isUnsupportedRoute, longTimeoutMs } from '../../../client/apiCaller.ts';
-import { alarmRoutes } from '../../../contract/alarmRoutes.ts';
-import type { PageAction } from '../../../contract/pageElements.ts';
+import { alarmRoutes } from '../../../contract/alarms/alarmRoutes.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import { incidentReport } from '../../../domain/alarms/evidence/incidentReport.ts';
 import { nameText } from '../../../domain/text/labels.ts';

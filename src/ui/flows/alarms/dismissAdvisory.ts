@@ -1,6 +1,6 @@
 import { dayMs } from '../../../base/units.ts';
-import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
-import { hasServerFeature } from '../../../contract/serverFeatures.ts';
+import { attentionRoutes } from '../../../contract/alarms/attentionRoutes.ts';
+import { hasServerFeature } from '../../../contract/http/serverFeatures.ts';
 import type { Alarm } from '../../../domain/alarms/alarm.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { escapeIcons } from '../../text/markdown.ts';

@@ -1,4 +1,4 @@
-import { attentionRoutes } from '../../../contract/attentionRoutes.ts';
+import { attentionRoutes } from '../../../contract/alarms/attentionRoutes.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import {

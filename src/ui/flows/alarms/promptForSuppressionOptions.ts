@@ -1,5 +1,5 @@
 import { hourMs } from '../../../base/units.ts';
-import { maxCommentLength } from '../../../contract/acknowledgementRoutes.ts';
+import { maxCommentLength } from '../../../contract/alarms/acknowledgementRoutes.ts';
 import { silenceUiMessages as messages } from '../../silences/silenceUiMessages.ts';
 import { escapeIcons } from '../../text/markdown.ts';
 import type { FlowContext } from '../flowContext.ts';

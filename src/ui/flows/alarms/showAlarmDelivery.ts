@@ -1,5 +1,5 @@
 import { isUnsupportedRoute } from '../../../client/apiCaller.ts';
-import { notificationRoutes } from '../../../contract/notificationRoutes.ts';
+import { notificationRoutes } from '../../../contract/alarms/notificationRoutes.ts';
 import { toSharedAlarm } from '../../../domain/alarms/suppression/sharedAcknowledgements.ts';
 import { deliveryLines } from '../../../domain/notifications/deliveryText.ts';
 import { deliveryTextMessages as messages } from '../../../domain/notifications/deliveryTextMessages.ts';

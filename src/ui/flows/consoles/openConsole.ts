@@ -1,5 +1,5 @@
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
-import { type ConsoleDisplay, consoleDisplays } from '../../../contract/consoles.ts';
+import { type ConsoleDisplay, consoleDisplays } from '../../../contract/operate/consoles.ts';
 import { isNodeOffline } from '../../../domain/states/nodeStates.ts';
 import { rightsMessages } from '../../access/rightsMessages.ts';
 import { formatIntentError, isWritesDisabledCode } from '../../changes/intentErrors.ts';

@@ -1,4 +1,4 @@
-import type { EditableSetting } from '../../../contract/pageElements.ts';
+import type { EditableSetting } from '../../../contract/pages/pageElements.ts';
 import { guestEdits } from '../../drafts/editActions.ts';
 import { editMessages as messages } from '../../drafts/editMessages.ts';
 import { parseName } from '../../drafts/settingInputs.ts';

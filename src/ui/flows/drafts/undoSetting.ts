@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import type { PageAction } from '../../../contract/pageElements.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import { evidenceMessages as messages } from '../../../domain/alarms/evidence/evidenceMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { beginEdit, finishEdit } from './editedGuest.ts';

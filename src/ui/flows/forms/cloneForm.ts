@@ -1,8 +1,8 @@
 import { plainText } from '../../../base/text.ts';
-import type { FormOption } from '../../../contract/form.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationName, operations } from '../../../contract/operate/operations.ts';
+import type { FormOption } from '../../../contract/pages/form.ts';
 import { formatGuestTitle } from '../../changes/planText.ts';
 import { creationMessages as messages } from '../../drafts/creationMessages.ts';
 import { editMessages } from '../../drafts/editMessages.ts';

@@ -1,7 +1,7 @@
 import { compareNatural, plainText } from '../../../base/text.ts';
-import type { FormOption } from '../../../contract/form.ts';
 import type { HaResource } from '../../../contract/model/placement.ts';
 import { haComment, haSectionName } from '../../../contract/operate/haSchemas.ts';
+import type { FormOption } from '../../../contract/pages/form.ts';
 import type { FleetModel } from '../../../domain/fleet/fleetModel.ts';
 import { resourceTitle } from '../../../domain/text/labels.ts';
 import { optional, wholeNumber } from '../../drafts/settingInputs.ts';

@@ -1,12 +1,12 @@
 import { plainText } from '../../../base/text.ts';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import type { AccessNeed } from '../../../contract/access/clusterAccess.ts';
-import type { Finding } from '../../../contract/finding.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import { optionOfField } from '../../../contract/intent/options/guestOptions.ts';
 import type { PlanFinding, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
-import type { Block } from '../../../contract/page.ts';
+import type { Finding } from '../../../contract/operate/finding.ts';
+import type { Block } from '../../../contract/pages/page.ts';
 import { accessButton, levelFor } from '../../access/accessButton.ts';
 import { rightsMessages } from '../../access/rightsMessages.ts';
 import { changeText, haChanges, haConsequenceText } from '../../changes/planText.ts';

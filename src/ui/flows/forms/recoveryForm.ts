@@ -5,7 +5,7 @@ import {
   type RecoveryPlanRequest,
   recoveryRoutes as routes,
 } from '../../../contract/operate/recoveryRoutes.ts';
-import type { Banner } from '../../../contract/pageElements.ts';
+import type { Banner } from '../../../contract/pages/pageElements.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
 import { toFleetId } from '../../../domain/model/fleetIds.ts';
 import { isWritesDisabledCode } from '../../changes/intentErrors.ts';

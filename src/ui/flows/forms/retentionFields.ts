@@ -1,6 +1,6 @@
-import { fieldInputPrefix } from '../../../contract/form.ts';
 import { type KeepRule, keepAll, keepCounts, keepRules } from '../../../contract/operate/retention.ts';
-import type { PageAction } from '../../../contract/pageElements.ts';
+import { fieldInputPrefix } from '../../../contract/pages/form.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import type { FormFields, ParseResult } from '../../forms/formFields.ts';
 import { retentionViewMessages as messages } from '../../text/retentionViewMessages.ts';
 

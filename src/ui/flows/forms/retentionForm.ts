@@ -6,7 +6,7 @@ import type { JobChange, RetentionPreview } from '../../../contract/intent/jobCh
 import type { BackupJob } from '../../../contract/model/storage/backupStatus.ts';
 import { jobOperations } from '../../../contract/operate/jobOperations.ts';
 import { keepAll } from '../../../contract/operate/retention.ts';
-import type { Block } from '../../../contract/page.ts';
+import type { Block } from '../../../contract/pages/page.ts';
 import { describeRetention, describeSchedule } from '../../../domain/backups/describeJob.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { planHeading } from '../../drafts/planSummary.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { NetBoxReport } from '../../../contract/netboxReport.ts';
+import type { NetBoxReport } from '../../../contract/netbox/netboxReport.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { NetBoxSnapshot } from '../../netbox/netboxPoller.ts';
 import { hostOf, type NetBoxTarget, parseRowId } from '../../netbox/netboxRows.ts';

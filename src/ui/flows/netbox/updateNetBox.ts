@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { NetBoxUpdate } from '../../../contract/netboxRoutes.ts';
+import type { NetBoxUpdate } from '../../../contract/netbox/netboxRoutes.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { driftByCluster } from '../../netbox/clusterDrift.ts';

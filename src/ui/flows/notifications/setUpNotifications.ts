@@ -1,7 +1,7 @@
+import type { ChannelTestResult } from '../../../contract/alarms/notificationRoutes.ts';
 import type { AggregatorConfigInput } from '../../../contract/config/aggregatorConfig.ts';
 import { type NewChannel, withAdvisories } from '../../../contract/config/channelSetup.ts';
 import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
-import type { ChannelTestResult } from '../../../contract/notificationRoutes.ts';
 import type { Host } from '../../host/host.ts';
 import { channelMessages as messages } from './channelMessages.ts';
 import { exportServerConfig, showChannelConfig } from './exportServerConfig.ts';

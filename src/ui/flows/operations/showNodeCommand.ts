@@ -1,5 +1,5 @@
 import { plainText } from '../../../base/text.ts';
-import type { PageAction } from '../../../contract/pageElements.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { interactiveSshCommand } from '../../operations/sshCommand.ts';
 import { countDialogLines, maxDialogLines } from '../../preview/previewText.ts';

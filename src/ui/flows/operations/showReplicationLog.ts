@@ -1,4 +1,4 @@
-import type { PageAction } from '../../../contract/pageElements.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { FlowContext } from '../flowContext.ts';

@@ -9,7 +9,7 @@ import {
 } from '../../../contract/operate/operationRoutes.ts';
 import { operations } from '../../../contract/operate/operations.ts';
 import { validateRetention } from '../../../contract/operate/retention.ts';
-import type { PageAction } from '../../../contract/pageElements.ts';
+import type { PageAction } from '../../../contract/pages/pageElements.ts';
 import { supportsRetention } from '../../../domain/model/writePermissions.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { newJobChange, previewJobChange, proposalOf } from '../../operations/jobChanges.ts';

@@ -1,5 +1,5 @@
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import { routes } from '../../../contract/routes.ts';
+import { routes } from '../../../contract/fleet/routes.ts';
 import type { PickItem } from '../../host/prompts.ts';
 import {
   formatDestination,

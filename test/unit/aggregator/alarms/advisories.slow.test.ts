@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { ClusterSummary } from '../../../../src/contract/model/fleetQueries.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';

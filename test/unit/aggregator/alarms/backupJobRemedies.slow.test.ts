@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { backupJobStepMessages } from '../../../../src/aggregator/changes/workflows/operations/backupJobs/backupJobStepMessages.ts';
-import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import type { StepCheck } from '../../../../src/contract/operate/operationRoutes.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { proposedRetentions } from '../../../../src/domain/backups/proposeRetention.ts';

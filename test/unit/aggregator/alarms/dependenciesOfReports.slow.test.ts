@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type { OpenedAggregator } from '../../../../src/aggregator/openAggregator.ts';
+import { queryRoutes } from '../../../../src/contract/fleet/queryRoutes.ts';
+import { apiKeyHeader, routePath } from '../../../../src/contract/http/routeDefinition.ts';
 import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlarm.ts';
 import { nodeStopCheckSchema } from '../../../../src/contract/model/fleetQueries.ts';
 import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
-import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
-import { apiKeyHeader, routePath } from '../../../../src/contract/routeDefinition.ts';
 import { parseWire } from '../../../../src/contract/wireNames.ts';
 import { backupAlarmMessages } from '../../../../src/domain/alarms/rules/backupAlarmMessages.ts';
 import { lostMountMessages } from '../../../../src/domain/alarms/rules/lostMountMessages.ts';

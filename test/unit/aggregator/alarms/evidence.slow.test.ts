@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { notificationText } from '../../../../src/aggregator/alarms/notifications/notificationText.ts';
 import type { IncidentEvent } from '../../../../src/aggregator/store/records/incident.ts';
-import { alarmRoutes } from '../../../../src/contract/alarmRoutes.ts';
+import { alarmRoutes } from '../../../../src/contract/alarms/alarmRoutes.ts';
 import { evidenceMessages } from '../../../../src/domain/alarms/evidence/evidenceMessages.ts';
 import { evidenceLines, provenCause } from '../../../../src/domain/alarms/evidence/evidenceText.ts';
 import { incidentReport } from '../../../../src/domain/alarms/evidence/incidentReport.ts';

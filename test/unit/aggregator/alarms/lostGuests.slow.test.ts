@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { loadVanished } from '../../../../src/aggregator/collect/backups/backupInventory.ts';
 import { toFleetStatus } from '../../../../src/cli/status/fleetStatus.ts';
-import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import { lostGuestMessages as messages } from '../../../../src/domain/alarms/rules/lostGuestMessages.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { addGuest, removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { attentionRoutes } from '../../../../src/contract/attentionRoutes.ts';
-import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
+import { attentionRoutes } from '../../../../src/contract/alarms/attentionRoutes.ts';
+import { queryRoutes } from '../../../../src/contract/fleet/queryRoutes.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import {

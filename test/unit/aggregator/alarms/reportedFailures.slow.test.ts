@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { apiKeyHeader } from '../../../../src/contract/http/routeDefinition.ts';
 import { storageUsageSchema } from '../../../../src/contract/model/storage/storageDetail.ts';
-import { apiKeyHeader } from '../../../../src/contract/routeDefinition.ts';
 import { fieldReports, playFieldReport } from '../../../support/recordings/playFieldReport.ts';
 import { replayKey } from '../../../support/recordings/replay.ts';
 import { itWith } from '../../../support/referenceData.ts';

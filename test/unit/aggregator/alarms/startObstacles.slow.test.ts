@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import type * as z from 'zod';
+import { queryRoutes } from '../../../../src/contract/fleet/queryRoutes.ts';
+import { routes } from '../../../../src/contract/fleet/routes.ts';
 import type { PlanReply } from '../../../../src/contract/intent/plan.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
-import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
 import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
-import { routes } from '../../../../src/contract/routes.ts';
 import { obstacleMessages } from '../../../../src/ha/localResources/obstacleMessages.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { sendDestroy } from '../../../../src/pve/pveClient.ts';

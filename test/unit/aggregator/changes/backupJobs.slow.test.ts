@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { delay } from '../../../../src/base/clock.ts';
+import { apiKeyHeader } from '../../../../src/contract/http/routeDefinition.ts';
 import type { FleetEvents } from '../../../../src/contract/model/fleetEvent.ts';
 import type { StepCheck } from '../../../../src/contract/operate/operationRoutes.ts';
-import { apiKeyHeader } from '../../../../src/contract/routeDefinition.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';
 import { createRandom, type Random } from '../../../../src/simulator/world/random.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
-import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import type { RootCommand } from '../../../../src/contract/operate/operationRoutes.ts';
 import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
+import { routePath } from '../../../../src/contract/http/routeDefinition.ts';
 import type { ApprovalRequest } from '../../../../src/contract/intent/approvalRequest.ts';
 import type { Preview } from '../../../../src/contract/operate/consequences.ts';
 import type { DrainPlan } from '../../../../src/contract/operate/drain.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
-import { routePath } from '../../../../src/contract/routeDefinition.ts';
 import { describeRemedies } from '../../../../src/domain/alarms/remedies.ts';
 import { replicateButton } from '../../../../src/domain/fixes/replicationFix.ts';
 import { commonBaseError } from '../../../../src/simulator/world/replication.ts';

@@ -3,7 +3,7 @@ import { renameSync } from 'node:fs';
 import { sql } from 'kysely';
 import { retentionMessages } from '../../../../src/aggregator/changes/workflows/operations/backupJobs/retentionMessages.ts';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
-import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import { runBackupJob } from '../../../../src/simulator/world/backupJobs.ts';
 import { nextRunMs } from '../../../../src/simulator/world/calendar.ts';

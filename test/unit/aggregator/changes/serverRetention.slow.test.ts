@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { dayMs, minuteMs } from '../../../../src/base/units.ts';
-import type { Attention } from '../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import type { ReclaimableSpace } from '../../../../src/contract/intent/reclaimableSpace.ts';
 import { addBackupServers, onMain } from '../../../support/alarmLifecycle/backupServerSteps.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { storageUserMessages as messages } from '../../../../src/aggregator/changes/checks/feasibility/storageUserMessages.ts';
+import { queryRoutes } from '../../../../src/contract/fleet/queryRoutes.ts';
+import { routePath } from '../../../../src/contract/http/routeDefinition.ts';
 import { intentRoutes } from '../../../../src/contract/intent/intentRoutes.ts';
 import type { IntentRun } from '../../../../src/contract/intent/run.ts';
 import type { GuestQueryResult } from '../../../../src/contract/model/fleetQueries.ts';
@@ -10,10 +12,8 @@ import {
   type StepCheck,
   toWireStep,
 } from '../../../../src/contract/operate/operationRoutes.ts';
-import { queryRoutes } from '../../../../src/contract/queryRoutes.ts';
 import type { RollingPreview } from '../../../../src/contract/rolling/rollingPreview.ts';
 import type { RollingUpdate } from '../../../../src/contract/rolling/rollingUpdate.ts';
-import { routePath } from '../../../../src/contract/routeDefinition.ts';
 import { parseWire } from '../../../../src/contract/wireNames.ts';
 import { drainSteps } from '../../../../src/ui/operations/drainText.ts';
 import { sortForRun } from '../../../../src/ui/operations/runOrder.ts';

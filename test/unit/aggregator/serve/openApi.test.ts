@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { openApiMessages } from '../../../../src/aggregator/serve/openApiMessages.ts';
 import { productVersion } from '../../../../src/base/productVersion.ts';
-import { routes } from '../../../../src/contract/routes.ts';
+import { routes } from '../../../../src/contract/fleet/routes.ts';
 import { startTestServer } from './harness.ts';
 
 interface Operation {

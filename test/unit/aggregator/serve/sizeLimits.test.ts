@@ -5,7 +5,7 @@ import { ReplyError } from '../../../../src/aggregator/serve/replyError.ts';
 import { maxDiffs, parseDiff } from '../../../../src/contract/intent/diff.ts';
 import { planRequestSchema } from '../../../../src/contract/intent/plan.ts';
 import { operationRequestSchema } from '../../../../src/contract/operate/operationRoutes.ts';
-import { parseWithinLimits, sizeLimitsOf } from '../../../../src/contract/sizeLimits.ts';
+import { parseWithinLimits, sizeLimitsOf } from '../../../../src/contract/schemas/sizeLimits.ts';
 import { startTestServer } from './harness.ts';
 
 const list = (length: number, item: unknown = {}): unknown[] => Array(length).fill(item);

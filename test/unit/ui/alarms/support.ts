@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import type { Block, Line, ListBlock, Span } from '../../../../src/contract/page.ts';
-import type { PageAction } from '../../../../src/contract/pageElements.ts';
+import type { Block, Line, ListBlock, Span } from '../../../../src/contract/pages/page.ts';
+import type { PageAction } from '../../../../src/contract/pages/pageElements.ts';
 import type { ContentBlock, PageController, PageServices } from '../../../../src/ui/pages/pageController.ts';
 import { lineText, pageText } from '../../../../src/ui/pages/pageText.ts';
 import type { ModelFixture } from '../support.ts';

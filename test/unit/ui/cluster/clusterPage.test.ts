@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { capitalize } from '../../../../src/base/text.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { whatIfSchema } from '../../../../src/contract/model/whatIf.ts';
-import type { TableModel } from '../../../../src/contract/pageElements.ts';
+import type { TableModel } from '../../../../src/contract/pages/pageElements.ts';
 import { countGuestStates } from '../../../../src/domain/effective/effectiveState.ts';
 import { cephStateMessages } from '../../../../src/domain/states/cephStateMessages.ts';
 import { evaluateFailureTolerance } from '../../../../src/domain/states/failureTolerance.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
+import { toRouteRequest } from '../../../../src/contract/http/routeCall.ts';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import type { Guest } from '../../../../src/contract/model/guests/guest.ts';
 import { healthChecksSchema } from '../../../../src/contract/model/healthChecks.ts';
-import { toRouteRequest } from '../../../../src/contract/routeCall.ts';
 import { GuestExport } from '../../../../src/ui/guestTable/guestExport.ts';
 import { openGuestsPage } from '../../../../src/ui/guestTable/guestsPage.ts';
 import { guestTableMessages as messages } from '../../../../src/ui/guestTable/guestTableMessages.ts';

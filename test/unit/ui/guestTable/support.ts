@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { GridBlock, ToolbarBlock } from '../../../../src/contract/page.ts';
+import type { GridBlock, ToolbarBlock } from '../../../../src/contract/pages/page.ts';
 import type { GuestScope } from '../../../../src/ui/guestTable/guestIndex.ts';
 import { GuestTable } from '../../../../src/ui/guestTable/guestTable.ts';
 import type { ModelFixture } from '../support.ts';

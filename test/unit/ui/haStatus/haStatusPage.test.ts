@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'mocha';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
 import { type FleetErrorCode, fleetErrorCodeSchema } from '../../../../src/contract/model/fleetError.ts';
-import type { Banner, Cell, TableRow } from '../../../../src/contract/pageElements.ts';
+import type { Banner, Cell, TableRow } from '../../../../src/contract/pages/pageElements.ts';
 import { kindOfAlarmId } from '../../../../src/domain/alarms/alarmIds.ts';
 import { alarmMessages } from '../../../../src/domain/alarms/alarmMessages.ts';
 import { connectivityAlarmMessages } from '../../../../src/domain/alarms/rules/connectivityAlarmMessages.ts';

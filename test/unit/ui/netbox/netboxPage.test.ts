@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
+import type { NetBoxReport } from '../../../../src/contract/netbox/netboxReport.ts';
 import { netboxViewMessages } from '../../../../src/ui/netbox/netboxViewMessages.ts';
 import { pageText } from '../../../../src/ui/pages/pageText.ts';
 import { objectUrl, openFixture, type PageFixture, reportWithAllDifferences } from './pageFixture.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { ClientError, fleetError } from '../../../../src/client/clientError.ts';
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
-import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
+import type { NetBoxState } from '../../../../src/contract/netbox/netboxRoutes.ts';
 import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import { pollingMessages } from '../../../../src/ui/polling/pollingMessages.ts';
 import { FakeClock, settle } from '../../../support/fakeClock.ts';

@@ -1,5 +1,5 @@
 import type { NetBoxClient } from '../../../../src/client/netboxClient.ts';
-import type { NetBoxReport } from '../../../../src/contract/netboxReport.ts';
+import type { NetBoxReport } from '../../../../src/contract/netbox/netboxReport.ts';
 import { openNetBoxPage } from '../../../../src/ui/netbox/netboxPage.ts';
 import { NetBoxPoller } from '../../../../src/ui/netbox/netboxPoller.ts';
 import type { PageController } from '../../../../src/ui/pages/pageController.ts';

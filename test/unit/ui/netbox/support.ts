@@ -1,5 +1,5 @@
-import type { NetBoxChange, NetBoxReport } from '../../../../src/contract/netboxReport.ts';
-import type { NetBoxState } from '../../../../src/contract/netboxRoutes.ts';
+import type { NetBoxChange, NetBoxReport } from '../../../../src/contract/netbox/netboxReport.ts';
+import type { NetBoxState } from '../../../../src/contract/netbox/netboxRoutes.ts';
 
 /** Builders for the NetBox reports and states that UI tests use. */
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { meSchema } from '../../../../src/contract/intent/identity.ts';
 import { declarationOf, isGuestOperation } from '../../../../src/contract/operate/guest/guestOperations.ts';
 import { type OperationName, operations } from '../../../../src/contract/operate/operations.ts';
-import type { ActionButton } from '../../../../src/contract/pageElements.ts';
+import type { ActionButton } from '../../../../src/contract/pages/pageElements.ts';
 import { operationButton } from '../../../../src/domain/text/operationButtons.ts';
 import type { ChangesSnapshot } from '../../../../src/ui/changes/changesPoller.ts';
 import { availabilityMessages } from '../../../../src/ui/operations/availabilityMessages.ts';

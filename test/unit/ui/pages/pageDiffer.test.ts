@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { TableRow } from '../../../../src/contract/pageElements.ts';
+import type { TableRow } from '../../../../src/contract/pages/pageElements.ts';
 import { lines, section, text } from '../../../../src/ui/pages/blocks.ts';
 import type { PageContent } from '../../../../src/ui/pages/pageController.ts';
 import { PageDiffer } from '../../../../src/ui/pages/pageDiffer.ts';

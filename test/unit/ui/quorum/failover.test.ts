@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { formatTimeWithSeconds } from '../../../../src/base/formatTime.ts';
-import { countdownText, nextMilestone } from '../../../../src/contract/countdown.ts';
 import type { FleetRecords } from '../../../../src/contract/model/fleet.ts';
+import { countdownText, nextMilestone } from '../../../../src/contract/pages/countdown.ts';
 import {
   type Failover,
   failoverCountdowns,

@@ -1,4 +1,4 @@
-import type { RankedMessage } from '../../../../contract/findingCatalog.ts';
+import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import { evaluateFailureTolerance } from '../../../../domain/states/failureTolerance.ts';
 import type { ClusterSnapshot } from '../../../../ha/prediction/clusterSnapshot.ts';
 import { unreportedInputs } from '../../../../ha/prediction/missingInputs.ts';

@@ -1,5 +1,5 @@
-import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { splitList } from '../../../../pve/haConfig.ts';

@@ -1,8 +1,8 @@
 import { deepEqual } from '../../../../base/deepEqual.ts';
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { sidLabel } from '../../../../contract/guestName.ts';
 import type { HaResource } from '../../../../contract/model/placement.ts';
 import { failoverCodes } from '../../../../contract/operate/consequences.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { wouldReplicaHelp } from '../../../../domain/prediction/plannedReplica.ts';
 import { bestStart } from '../../../../ha/localResources/bestStart.ts';
 import { LocalResourceChecker } from '../../../../ha/localResources/localResourceChecker.ts';

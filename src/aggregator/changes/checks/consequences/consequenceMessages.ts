@@ -7,7 +7,7 @@ import {
   unchecked,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** What a change does to failover, backups, replication, HA rules and addresses. */
 export const consequenceMessages = defineFindings('consequence', {

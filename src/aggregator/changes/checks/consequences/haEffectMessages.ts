@@ -6,7 +6,7 @@ import {
   reassures,
   unchecked,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** What HA will do after its configuration has changed. */
 export const haEffectMessages = defineFindings('haEffect', {

@@ -1,5 +1,5 @@
-import { explain, type RankedMessage } from '../../../../contract/findingCatalog.ts';
 import { sidLabel } from '../../../../contract/guestName.ts';
+import { explain, type RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import { actsOn } from '../../../../contract/operate/operations.ts';
 import { type PredictedMove, predictChange } from '../../../../ha/checks/predictChange.ts';

@@ -1,6 +1,6 @@
-import { type ExplainedFinding, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import { guestLabel, type NamedGuest } from '../../../../contract/guestName.ts';
 import { mayHaveConsequences } from '../../../../contract/operate/consequences.ts';
+import { type ExplainedFinding, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { type HaEffect, warning } from '../findings/checkResult.ts';
 import { compareAddresses } from './compareAddresses.ts';

@@ -1,6 +1,6 @@
-import { worstFirst } from '../../../../contract/finding.ts';
 import type { RequestReplica } from '../../../../contract/intent/approvalRequest.ts';
 import type { Consequence, Preview } from '../../../../contract/operate/consequences.ts';
+import { worstFirst } from '../../../../contract/operate/finding.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import type { ClusterSnapshot } from '../../../../ha/prediction/clusterSnapshot.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';

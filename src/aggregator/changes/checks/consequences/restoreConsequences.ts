@@ -1,5 +1,5 @@
-import { worstFirst } from '../../../../contract/finding.ts';
-import { about, toGuestSubject } from '../../../../contract/findingCatalog.ts';
+import { worstFirst } from '../../../../contract/operate/finding.ts';
+import { about, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import type { RestorePreview, RestorePreviewRequest } from '../../../../contract/operate/restore.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
 import { type CheckResult, findingsIn, toReleased } from '../findings/checkResult.ts';

@@ -1,4 +1,4 @@
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 /** Warns about settings that Proxmox accepts, but with which a guest may not boot. */
 

@@ -1,10 +1,10 @@
 import { isDiskKey } from '../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { GuestPayload } from '../../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../../contract/intent/options/guestOptions.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { PveParams } from '../../../../pve/pveClient.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, outage, weakens } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, outage, weakens } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Warnings about values that Proxmox accepts, but that are probably mistakes. */
 export const harmfulValueMessages = defineFindings('harmfulValue', {

@@ -6,7 +6,7 @@ import {
   outage,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 /** Plan findings about guest options, complete entries and booting. */
 export const optionFindingMessages = defineFindings('optionFinding', {
   bitsNeedViommu: '"viommu_bits" needs a virtual IOMMU. Set "viommu", or reset "viommu_bits".',

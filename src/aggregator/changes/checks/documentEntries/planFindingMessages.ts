@@ -6,7 +6,7 @@ import {
   unchecked,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Findings and summaries of a plan. */
 export const planFindingMessages = defineFindings('planFinding', {

@@ -1,6 +1,6 @@
-import { type Finding, type FindingSubject, worstFirst } from '../../../../contract/finding.ts';
-import { about, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import type { PlanVerdict } from '../../../../contract/intent/plan.ts';
+import { type Finding, type FindingSubject, worstFirst } from '../../../../contract/operate/finding.ts';
+import { about, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { type CheckedEntry, findingsIn, toReleased } from '../findings/checkResult.ts';
 import { describeSetting } from '../findings/describeSetting.ts';
 import { effectMessages, lossMessages } from '../findings/findingMessages.ts';

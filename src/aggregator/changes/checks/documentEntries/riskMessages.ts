@@ -1,4 +1,4 @@
-import { defineFindings, outage, unchecked, weakens } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, outage, unchecked, weakens } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Warnings about changes that can cut a guest off, expose it or keep it from booting. */
 export const riskMessages = defineFindings('changeRisk', {

@@ -1,4 +1,4 @@
-import { defineFindings, informs, later, weakens } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, later, weakens } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts about names, passwords, downloads, pools and templates in documents. */
 export const setupMessages = defineFindings('documentSetup', {

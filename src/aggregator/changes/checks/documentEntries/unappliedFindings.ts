@@ -1,4 +1,4 @@
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { type CheckResult, note, warning } from '../findings/checkResult.ts';
 /** Names what an apply leaves as it is on an existing guest: fields that cannot be compared, and differences that remain. */
 

@@ -1,4 +1,4 @@
-import type { RankedMessage } from '../../../../contract/findingCatalog.ts';
+import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import { type PveHaRule, splitList } from '../../../../pve/haConfig.ts';
 import type { HaFacts } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';

@@ -1,5 +1,5 @@
 import { machineVersionOf } from '../../../../base/machineVersion.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import { checkPlacement } from '../../../../ha/localResources/checkPlacement.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';

@@ -5,7 +5,7 @@ import {
   outage,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Effects of a change on HA, and missing Proxmox privileges. */
 export const preflightMessages = defineFindings('preflight', {

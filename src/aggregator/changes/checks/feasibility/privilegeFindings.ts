@@ -1,8 +1,8 @@
 import { isDiskKey, isNicKey } from '../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { optionsOfKey } from '../../../../contract/intent/options/guestOptions.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import type { PvePermissions } from '../../../../pve/permissions.ts';
 import { sourceOf } from '../../execution/guestCalls/devices.ts';
 import { mappingPath } from '../../execution/guestCalls/hostDevices.ts';

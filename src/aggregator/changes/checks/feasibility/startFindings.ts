@@ -1,7 +1,7 @@
 import { type GuestVolume, isOnStorage } from '../../../../base/guestDisk.ts';
 import { joinSentences } from '../../../../base/text.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
 import type { GuestObstacle } from '../../../../contract/model/guests/startObstacle.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import { checkCpu } from '../../../../ha/localResources/checkCpu.ts';
 import { describeObstacle } from '../../../../ha/localResources/checkObstacles.ts';
 import { localResourceMessages } from '../../../../ha/localResources/localResourceMessages.ts';

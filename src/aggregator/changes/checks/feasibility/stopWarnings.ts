@@ -1,10 +1,10 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { plainText } from '../../../../base/text.ts';
-import { worstFirst } from '../../../../contract/finding.ts';
-import { type ExplainedFinding, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { obstaclesByGuest } from '../../../../contract/model/guests/startObstacle.ts';
 import { type Effect, endsGuestProcess } from '../../../../contract/operate/effects.ts';
+import { worstFirst } from '../../../../contract/operate/finding.ts';
+import { type ExplainedFinding, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { toStopWarning } from '../../../../ha/localResources/stopWarning.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, later, outage } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, later, outage } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts about the guests that use a storage that another guest serves. */
 export const storageUserMessages = defineFindings('storageUsers', {

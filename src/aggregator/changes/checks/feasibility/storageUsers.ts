@@ -1,6 +1,5 @@
 import { formatNameList } from '../../../../base/format.ts';
 import { plainText } from '../../../../base/text.ts';
-import { type ExplainedFinding, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import { guestLabel, ownName } from '../../../../contract/guestName.ts';
 import {
   serversFirst,
@@ -8,6 +7,7 @@ import {
   usersOfServers,
 } from '../../../../contract/model/storage/storageNeeds.ts';
 import type { Effect } from '../../../../contract/operate/effects.ts';
+import { type ExplainedFinding, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, unchecked } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, unchecked } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Findings about volumes that several guests use. */
 export const volumeUseMessages = defineFindings('volumeUse', {

@@ -1,6 +1,6 @@
-import type { Finding, FindingSubject } from '../../../../contract/finding.ts';
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import type { ClassifiedFinding, HaConsequence, PlanVerdict } from '../../../../contract/intent/plan.ts';
+import type { Finding, FindingSubject } from '../../../../contract/operate/finding.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Findings and refusals with the codes and fields under which released replies list them. */
 

@@ -3,8 +3,8 @@ import { formatBytes } from '../../../../base/format.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
 import { plainText } from '../../../../base/text.ts';
-import type { Finding } from '../../../../contract/finding.ts';
 import { guestOptions } from '../../../../contract/intent/options/guestOptions.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
 import { deviceNames, settingMessages as messages, settingNames } from './settingMessages.ts';
 
 /** Gives the settings of guests and jobs plain names and readable values. */

@@ -8,7 +8,7 @@ import {
   unchecked,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** The main effects of operations. */
 export const effectMessages = defineFindings('effect', {

@@ -1,9 +1,9 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { formatUtc } from '../../../../base/formatTime.ts';
 import { volumesOf } from '../../../../base/guestDisk.ts';
-import type { Finding } from '../../../../contract/finding.ts';
-import { explain, withAge } from '../../../../contract/findingCatalog.ts';
 import type { LatestBackup } from '../../../../contract/intent/approvalRequest.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { explain, withAge } from '../../../../contract/operate/findingCatalog.ts';
 import { lossMessages as messages } from './findingMessages.ts';
 
 /** What a change of a guest destroys, and which backup is left. Times are epoch seconds. */

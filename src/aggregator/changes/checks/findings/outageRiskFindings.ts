@@ -1,5 +1,5 @@
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import type { OutageRisk } from '../../../../contract/model/nodeOutage.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 import { checkMessages as messages } from './findingMessages.ts';
 
 const formats = {

@@ -1,5 +1,5 @@
 import { defineMessages } from '../../../../base/messageCatalog.ts';
-import { defineFindings, informs } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, informs } from '../../../../contract/operate/findingCatalog.ts';
 
 /** A changed setting, and the readable forms of values. */
 export const settingMessages = defineFindings('setting', {

@@ -1,5 +1,5 @@
-import { distinct, type ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import type { Effect } from '../../../../contract/operate/effects.ts';
+import { distinct, type ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { effectStopWarnings } from '../feasibility/stopWarnings.ts';

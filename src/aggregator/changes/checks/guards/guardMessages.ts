@@ -1,4 +1,4 @@
-import { defineFindings, informs, unchecked } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, unchecked } from '../../../../contract/operate/findingCatalog.ts';
 
 /** The refusals of starting or recovering a guest, of disturbing other work, and of unchecked changes. */
 export const guardMessages = defineFindings('guard', {

@@ -1,6 +1,6 @@
 import { joinSentences } from '../../../../base/text.ts';
-import type { Finding } from '../../../../contract/finding.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { ClusterApi } from '../../facts/clusterAccess.ts';
 import { firstBlocker } from '../feasibility/findings.ts';
 import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';

@@ -1,8 +1,8 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { attachedTo, type GuestDisk, holdsGuestData, parseDisks } from '../../../../base/guestDisk.ts';
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 import { replicableTypes } from '../../../../ha/localResources/checkReplicas.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';

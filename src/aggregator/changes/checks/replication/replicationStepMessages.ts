@@ -5,7 +5,7 @@ import {
   outage,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Refusals, previews and failures of the operations on replication jobs. */
 export const replicationStepMessages = defineFindings('replicationStep', {

@@ -1,7 +1,7 @@
 import { KeyedQueue } from '../../../../base/keyedQueue.ts';
 import { joinSentences } from '../../../../base/text.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import type { MacOwner } from '../../facts/clusterAccess.ts';

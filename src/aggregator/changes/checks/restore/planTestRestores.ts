@@ -1,5 +1,5 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import { about, explain, toGuestSubject } from '../../../../contract/findingCatalog.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { about, explain, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import type { BackupList, ListedBackup } from '../../../../contract/operate/restore.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../../../../contract/operate/testRestore.ts';
 import { isOwnBackup } from '../../../../domain/states/backupStates.ts';

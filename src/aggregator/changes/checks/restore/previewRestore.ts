@@ -1,8 +1,8 @@
 import { volumesOf } from '../../../../base/guestDisk.ts';
 import { storageOfVolume } from '../../../../base/volumeId.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { RestorePreview, RestorePreviewRequest } from '../../../../contract/operate/restore.ts';
 import { parseBackupName } from '../../../collect/backups/backupListing.ts';
 import { targetStorageOf } from '../../execution/guestCalls/restoreCall.ts';

@@ -7,7 +7,7 @@ import {
   unchecked,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Findings and results of restores. */
 export const restoreMessages = defineFindings('restore', {

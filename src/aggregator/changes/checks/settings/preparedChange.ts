@@ -1,7 +1,7 @@
-import type { Finding } from '../../../../contract/finding.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../../contract/intent/options/guestOptions.ts';
 import type { PlanChange } from '../../../../contract/intent/plan.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
 import type { PreparedCall } from '../../execution/guestCalls/preparedCall.ts';
 import type { CheckResult, HaEffect } from '../findings/checkResult.ts';
 

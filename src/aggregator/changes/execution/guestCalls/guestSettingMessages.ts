@@ -1,4 +1,4 @@
-import { defineFindings, informs, weakens } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, weakens } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Plan findings about the devices, addresses and other settings in a payload. */
 export const guestSettingMessages = defineFindings('guestSetting', {

@@ -1,11 +1,11 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { compareNatural } from '../../../../base/text.ts';
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import type { StartObstacle } from '../../../../contract/model/guests/startObstacle.ts';
 import type { NodeCpu } from '../../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../../contract/model/storage/replication.ts';
 import type { ServedStorage } from '../../../../contract/model/storage/storageNeeds.ts';
 import { zfsPoolCondition } from '../../../../contract/model/storage/zfsPoolCondition.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { type GuestConditions, normalConditions } from '../../../../domain/states/guestConditions.ts';
 import type { CephOutage, PendingOutage } from '../../../../ha/localResources/placementQuery.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';

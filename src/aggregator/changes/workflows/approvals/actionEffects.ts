@@ -1,6 +1,6 @@
-import { type Finding, worstFirst } from '../../../../contract/finding.ts';
-import { about, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import type { LatestBackup, SideEffect } from '../../../../contract/intent/approvalRequest.ts';
+import { type Finding, worstFirst } from '../../../../contract/operate/finding.ts';
+import { about, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterEffect, Previewer } from '../../checks/consequences/proposal.ts';
 import { effectUserWarnings, removalWarnings } from '../../checks/feasibility/storageUsers.ts';

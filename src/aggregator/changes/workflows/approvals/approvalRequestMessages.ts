@@ -1,4 +1,4 @@
-import { defineFindings, unchecked, uncheckedDetail } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, unchecked, uncheckedDetail } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Rejections and history notes of approval requests. */
 export const approvalRequestMessages = defineFindings('approvalRequest', {

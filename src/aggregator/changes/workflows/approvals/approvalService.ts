@@ -1,6 +1,10 @@
 import type { Clock } from '../../../../base/clock.ts';
 import type { Logger } from '../../../../base/logger.ts';
-import { allClusters, type ClusterLimit, canAccessCluster } from '../../../../contract/clusterLimit.ts';
+import {
+  allClusters,
+  type ClusterLimit,
+  canAccessCluster,
+} from '../../../../contract/access/clusterLimit.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type {
   RequestComparison,

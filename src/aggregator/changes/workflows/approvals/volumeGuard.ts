@@ -1,6 +1,6 @@
 import type { Clock } from '../../../../base/clock.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
 import { volumeUseUnknown } from '../../../../contract/intent/approvalRequest.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { ApprovalRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { firstBlocker } from '../../checks/feasibility/findings.ts';
 import { type CheckResult, warning } from '../../checks/findings/checkResult.ts';

@@ -5,12 +5,12 @@ import { type Clock, delay } from '../../../../base/clock.ts';
 import { formatAge } from '../../../../base/format.ts';
 import type { Disposable } from '../../../../base/lifecycle.ts';
 import type { Logger } from '../../../../base/logger.ts';
-import { allClusters, type ClusterLimit } from '../../../../contract/clusterLimit.ts';
+import { allClusters, type ClusterLimit } from '../../../../contract/access/clusterLimit.ts';
 import {
   consoleCloseCodes,
   type consoleRequestSchema,
   type OpenedConsole,
-} from '../../../../contract/consoles.ts';
+} from '../../../../contract/operate/consoles.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { PveConsole, PveConsoles } from '../../../../pve/pveConsole.ts';
 import type { AuditJournal } from '../../../store/audit/auditJournal.ts';

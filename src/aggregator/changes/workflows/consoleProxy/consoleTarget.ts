@@ -1,6 +1,6 @@
 import type * as z from 'zod';
-import type { ConsoleDisplay, consoleRequestSchema } from '../../../../contract/consoles.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import type { ConsoleDisplay, consoleRequestSchema } from '../../../../contract/operate/consoles.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { guestPath, nodePath } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, informs, later, weakens } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, later, weakens } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of exports and of read-only plans. */
 export const documentMessages = defineFindings('intentDocument', {

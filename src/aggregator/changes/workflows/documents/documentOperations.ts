@@ -11,7 +11,7 @@ import { intentValidationMessages } from '../../../../contract/intent/intentVali
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';
-import { parseWithinLimits } from '../../../../contract/sizeLimits.ts';
+import { parseWithinLimits } from '../../../../contract/schemas/sizeLimits.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { readText } from '../../../../pve/values.ts';

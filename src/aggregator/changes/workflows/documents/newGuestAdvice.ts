@@ -1,9 +1,9 @@
 import { parseDisks } from '../../../../base/guestDisk.ts';
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../../contract/intent/diff.ts';
 import { parseDiff } from '../../../../contract/intent/diff.ts';
 import type { GuestConfigValues } from '../../../../contract/intent/options/guestOptions.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { newGuestOverrides } from '../../checks/documentEntries/overrideFindings.ts';
 import { setupMessages } from '../../checks/documentEntries/setupMessages.ts';

@@ -1,6 +1,6 @@
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { IntentDiff } from '../../../../contract/intent/diff.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { haSid } from '../../checks/feasibility/haConsequences.ts';
 import { type CheckedEntry, note, warning } from '../../checks/findings/checkResult.ts';
 import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';

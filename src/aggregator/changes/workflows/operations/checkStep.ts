@@ -2,14 +2,14 @@ import type { Clock } from '../../../../base/clock.ts';
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { redactText } from '../../../../base/redact.ts';
 import { permissionParams } from '../../../../contract/access/permissionMessages.ts';
-import { type Finding, worstFirst } from '../../../../contract/finding.ts';
+import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
+import { type Finding, worstFirst } from '../../../../contract/operate/finding.ts';
 import {
   about,
   distinct,
   type ExplainedFinding,
   explanationsOf,
-} from '../../../../contract/findingCatalog.ts';
-import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 import { riskNotAccepted } from '../../../../contract/operate/nodeOperations.ts';
 import type { OperationStep, StepCheck } from '../../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';

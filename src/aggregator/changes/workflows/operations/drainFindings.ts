@@ -1,6 +1,6 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import { explain, toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import type { DrainStep } from '../../../../contract/operate/drain.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { explain, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { effectMessages as messages } from '../../checks/findings/findingMessages.ts';
 
 /** Returns what a drain does to each running guest. */

@@ -1,9 +1,9 @@
 import { type Clock, delay } from '../../../../base/clock.ts';
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../../base/text.ts';
-import { worstFirst } from '../../../../contract/finding.ts';
-import { about, explain, explanationsOf } from '../../../../contract/findingCatalog.ts';
 import type { DrainPlan, DrainStep } from '../../../../contract/operate/drain.ts';
+import { worstFirst } from '../../../../contract/operate/finding.ts';
+import { about, explain, explanationsOf } from '../../../../contract/operate/findingCatalog.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';
 import { finding } from '../../../../ha/localResources/placementQuery.ts';
 import { checkOutage } from '../../../../ha/prediction/checkOutage.ts';

@@ -1,8 +1,8 @@
 import { joinSentences } from '../../../../base/text.ts';
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { serversFirst, serversOfUser } from '../../../../contract/model/storage/storageNeeds.ts';
 import type { DrainStep } from '../../../../contract/operate/drain.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 import { storageUserMessages as messages } from '../../checks/feasibility/storageUserMessages.ts';
 import { readStorageServer, toUserFinding } from '../../checks/feasibility/storageUsers.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, informs, later, outage } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, later, outage } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Blockers, recovery hints and option choices of the operations on a guest. */
 export const guestStepMessages = defineFindings('guestStep', {

@@ -1,7 +1,7 @@
 import { formatNameList } from '../../../../base/format.ts';
-import type { Finding, FindingSubject } from '../../../../contract/finding.ts';
-import { toGuestSubject } from '../../../../contract/findingCatalog.ts';
 import { guestLabel, ownName } from '../../../../contract/guestName.ts';
+import type { Finding, FindingSubject } from '../../../../contract/operate/finding.ts';
+import { toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { type OperationName, operations } from '../../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../../contract/operate/optionDeclarations.ts';
 import { describeRetention } from '../../../../domain/backups/describeJob.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, later } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, later } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Reasons why a guest cannot migrate, and details of migration targets and drain plans. */
 export const migrationCheckMessages = defineFindings('migrationCheck', {

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../../base/clock.ts';
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';
 import type { OptionChoices } from '../../../../contract/operate/optionChoices.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';

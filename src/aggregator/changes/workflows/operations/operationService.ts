@@ -16,7 +16,7 @@ import type {
   RestorePreviewRequest,
 } from '../../../../contract/operate/restore.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../../../../contract/operate/testRestore.ts';
-import { parseWithinLimits } from '../../../../contract/sizeLimits.ts';
+import { parseWithinLimits } from '../../../../contract/schemas/sizeLimits.ts';
 import type { StepResult } from '../../../../domain/alarms/futileRemedies.ts';
 import type { ClusterSnapshot } from '../../../../ha/prediction/clusterSnapshot.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../../base/lifecycle.ts';
-import { explanationsOf } from '../../../../contract/findingCatalog.ts';
+import { explanationsOf } from '../../../../contract/operate/findingCatalog.ts';
 import { riskNotAccepted } from '../../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, later, outage } from '../../../../contract/findingCatalog.ts';
+import { defineFindings, later, outage } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Rejections and results that are common to all operations, and those of node operations. */
 export const operationStepMessages = defineFindings('operationStep', {

@@ -1,5 +1,5 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { PlacementFinding, PlacementTopic } from '../../../../ha/localResources/placementQuery.ts';
 import { checkMessages as messages } from '../../checks/findings/findingMessages.ts';
 

@@ -1,7 +1,7 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { joinSentences } from '../../../../base/text.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import { confirmGuestMessages } from '../../../../domain/alarms/rules/confirmGuestMessages.ts';
 import { bootOffCommand } from '../../../../domain/backups/guestCommands.ts';
 import type { SavedGuest } from '../../../collect/backups/backupInventory.ts';

@@ -1,6 +1,6 @@
 import { parseFlag } from '../../../../base/propertyString.ts';
 import { joinSentences } from '../../../../base/text.ts';
-import { type ExplainedFinding, explain } from '../../../../contract/findingCatalog.ts';
+import { type ExplainedFinding, explain } from '../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { parseNics } from '../../../../pve/guestConfig.ts';

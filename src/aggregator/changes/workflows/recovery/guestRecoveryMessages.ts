@@ -7,7 +7,7 @@ import {
   outage,
   unchecked,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of the plan, the run and the report of a recovery. */
 export const guestRecoveryMessages = defineFindings('guestRecovery', {

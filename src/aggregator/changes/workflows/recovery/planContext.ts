@@ -1,7 +1,7 @@
 import { parsePropertyString } from '../../../../base/propertyString.ts';
-import { explain } from '../../../../contract/findingCatalog.ts';
 import type { BackupCopy } from '../../../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../../../contract/model/storage/backupCoverage.ts';
+import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import type {
   GuestChoices,

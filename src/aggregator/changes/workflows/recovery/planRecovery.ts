@@ -1,6 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import { attachedPrefix } from '../../../../domain/backups/attachCommand.ts';
 import { LostHardware } from '../../../../domain/hardware/lostHardware.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';

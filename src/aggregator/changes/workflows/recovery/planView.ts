@@ -1,15 +1,15 @@
 import { formatBytes, formatNameList } from '../../../../base/format.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { dayMs } from '../../../../base/units.ts';
-import { type Finding, worstFirst } from '../../../../contract/finding.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { type Finding, worstFirst } from '../../../../contract/operate/finding.ts';
 import {
   about,
   distinct,
   type ExplainedFinding,
   explain,
   toGuestSubject,
-} from '../../../../contract/findingCatalog.ts';
-import { guestLabel } from '../../../../contract/guestName.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../../../contract/operate/recovery.ts';
 import { keepAll, normalizeRetention } from '../../../../contract/operate/retention.ts';

@@ -1,6 +1,10 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { joinSentences } from '../../../../base/text.ts';
-import { allClusters, type ClusterLimit, canAccessCluster } from '../../../../contract/clusterLimit.ts';
+import {
+  allClusters,
+  type ClusterLimit,
+  canAccessCluster,
+} from '../../../../contract/access/clusterLimit.ts';
 import type {
   RecoveryChoices,
   RecoveryPlan,

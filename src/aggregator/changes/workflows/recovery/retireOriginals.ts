@@ -1,6 +1,6 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../../base/text.ts';
-import { type ClusterLimit, canAccessCluster } from '../../../../contract/clusterLimit.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../../contract/access/clusterLimit.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { noPool } from '../../../../contract/operate/guest/setPool.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';

@@ -1,5 +1,5 @@
-import type { ExplainedFinding } from '../../../../contract/findingCatalog.ts';
 import type { GuestProfile, ProfileDisk } from '../../../../contract/model/guests/guestProfile.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import type { StartNeed } from '../../../../pve/startNeeds.ts';
 import { blocked, note, warning } from '../../checks/findings/checkResult.ts';
 import { guardLostNode } from '../../checks/guards/duplicates/lostNodeRules.ts';

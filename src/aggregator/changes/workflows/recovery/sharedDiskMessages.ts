@@ -6,7 +6,7 @@ import {
   losesData,
   outage,
   unchecked,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts for the guests that a recovery moves to another node with their shared disks. */
 export const sharedDiskMessages = defineFindings('sharedDisks', {

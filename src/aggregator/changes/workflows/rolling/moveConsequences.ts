@@ -1,7 +1,7 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import type { Message } from '../../../../base/messageCatalog.ts';
-import type { Finding } from '../../../../contract/finding.ts';
 import { failoverCodes } from '../../../../contract/operate/consequences.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import type { PlannedNode } from '../../../../contract/rolling/rollingPreview.ts';
 import type { Prediction, Proposal } from '../../checks/consequences/proposal.ts';

@@ -1,8 +1,8 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
-import type { RankedMessage } from '../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { OutageCheck } from '../../../../contract/model/nodeOutage.ts';
 import type { NodeUpdates } from '../../../../contract/model/updateStatus.ts';
+import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import type { PlannedNode } from '../../../../contract/rolling/rollingPreview.ts';
 import { checkOutage, type OutageInputs } from '../../../../ha/prediction/checkOutage.ts';
 import type { OutdatedCephDaemon } from '../../../../pve/ceph/cephVersions.ts';

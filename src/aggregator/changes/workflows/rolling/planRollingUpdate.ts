@@ -1,6 +1,6 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { compareNatural } from '../../../../base/text.ts';
-import type { RankedMessage } from '../../../../contract/findingCatalog.ts';
+import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import type { DurationEstimate, PlannedNode } from '../../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../../contract/rolling/rollingRoutes.ts';
 import { hasPrivilege } from '../../../../pve/permissions.ts';

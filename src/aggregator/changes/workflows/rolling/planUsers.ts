@@ -1,12 +1,12 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import { guestLabel } from '../../../../contract/guestName.ts';
 import {
   type ExplainedFinding,
   explain,
   type RankedMessage,
   toGuestSubject,
-} from '../../../../contract/findingCatalog.ts';
-import { guestLabel } from '../../../../contract/guestName.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 import { stopWarnings } from '../../checks/feasibility/stopWarnings.ts';
 import { storageUserMessages as messages } from '../../checks/feasibility/storageUserMessages.ts';
 import { readStorageServer, toUserFinding } from '../../checks/feasibility/storageUsers.ts';

@@ -1,5 +1,5 @@
-import type { Finding } from '../../../../contract/finding.ts';
-import { explain, toGuestSubject } from '../../../../contract/findingCatalog.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { explain, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import type { PlannedNode } from '../../../../contract/rolling/rollingPreview.ts';
 import { effectMessages as messages } from '../../checks/findings/findingMessages.ts';
 

@@ -7,7 +7,7 @@ import {
   unchecked,
   uncheckedDetail,
   weakens,
-} from '../../../../contract/findingCatalog.ts';
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of rolling updates: wait reasons, preview blockers and step results. */
 

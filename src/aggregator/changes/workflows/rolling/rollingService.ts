@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { Disposable } from '../../../../base/lifecycle.ts';
 import type { Message } from '../../../../base/messageCatalog.ts';
+import { type ClusterLimit, canAccessCluster } from '../../../../contract/access/clusterLimit.ts';
 import { permissionParams } from '../../../../contract/access/permissionMessages.ts';
-import { type ClusterLimit, canAccessCluster } from '../../../../contract/clusterLimit.ts';
-import { worstFirst } from '../../../../contract/finding.ts';
+import { worstFirst } from '../../../../contract/operate/finding.ts';
 import type { RollingPreview } from '../../../../contract/rolling/rollingPreview.ts';
 import type {
   RollingPreviewRequest,

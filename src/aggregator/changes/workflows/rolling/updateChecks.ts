@@ -1,8 +1,8 @@
 import { formatBytes } from '../../../../base/format.ts';
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { dayMs, mib } from '../../../../base/units.ts';
-import type { RankedMessage } from '../../../../contract/findingCatalog.ts';
 import type { NodeUpdates } from '../../../../contract/model/updateStatus.ts';
+import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import { gateMessages, previewMessages } from './rollingMessages.ts';
 
 /** Judges whether a node needs an update, and whether it can take one. */

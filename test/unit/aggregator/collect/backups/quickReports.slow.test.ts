@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { delay } from '../../../../../src/base/clock.ts';
-import type { Attention } from '../../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../../src/contract/alarms/attentionRoutes.ts';
 import type { ClusterSummary } from '../../../../../src/contract/model/fleetQueries.ts';
 import type { FleetBackups } from '../../../../../src/contract/model/storage/backupCoverage.ts';
 import type { DataLoss } from '../../../../../src/contract/model/storage/dataLoss.ts';

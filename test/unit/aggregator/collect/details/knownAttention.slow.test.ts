@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { Attention } from '../../../../../src/contract/attentionRoutes.ts';
+import type { Attention } from '../../../../../src/contract/alarms/attentionRoutes.ts';
 import { advisoryMessages } from '../../../../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { perform } from '../../../../support/alarmLifecycle/scenario.ts';
 import { attentionScenarios } from '../../../../support/alarmLifecycle/scenarios/attentionScenarios.ts';

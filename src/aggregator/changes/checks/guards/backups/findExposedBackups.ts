@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../../../base/text.ts';
-import { explain } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import { explain } from '../../../../../contract/operate/findingCatalog.ts';
 import { confirmGuestMessages } from '../../../../../domain/alarms/rules/confirmGuestMessages.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../../pve/clusterRecords.ts';

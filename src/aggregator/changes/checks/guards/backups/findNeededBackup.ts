@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../../../base/forEachBounded.ts';
 import { groupBy } from '../../../../../base/groupBy.ts';
-import { explain } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import { explain } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { inspectBackups } from '../../../../collect/backups/backupEvidence.ts';

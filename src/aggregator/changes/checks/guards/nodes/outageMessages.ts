@@ -1,4 +1,4 @@
-import { defineFindings, unchecked, weakens } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, unchecked, weakens } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Texts about the risks and side effects of rebooting or shutting down a node. */
 export const outageMessages = defineFindings('nodeOutage', {

@@ -1,7 +1,7 @@
 import { forEachBounded } from '../../../../../base/forEachBounded.ts';
 import { formatNameList } from '../../../../../base/format.ts';
-import type { RankedMessage } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { RankedMessage } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { readFlag } from '../../../../../pve/values.ts';
 import type { ClusterFacts, GuestFacts } from '../../../facts/cluster/clusterFacts.ts';

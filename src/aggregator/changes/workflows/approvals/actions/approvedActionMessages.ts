@@ -1,4 +1,4 @@
-import { defineFindings, informs, outage, weakens } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, outage, weakens } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Blockers, side effects and results of deletions and rollbacks. */
 export const approvedActionMessages = defineFindings('approvedAction', {

@@ -1,6 +1,4 @@
 import type { Clock } from '../../../../../base/clock.ts';
-import type { Finding } from '../../../../../contract/finding.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import type {
   RequestAction,
@@ -8,6 +6,8 @@ import type {
   SideEffect,
 } from '../../../../../contract/intent/approvalRequest.ts';
 import type { Outcome } from '../../../../../contract/intent/outcome.ts';
+import type { Finding } from '../../../../../contract/operate/finding.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import type { ApprovalRequestRecord } from '../../../../store/repositories/approvalRequestRepository.ts';
 import type { Proposal } from '../../../checks/consequences/proposal.ts';
 import { type CheckResult, findingsIn } from '../../../checks/findings/checkResult.ts';

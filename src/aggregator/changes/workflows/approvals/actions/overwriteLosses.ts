@@ -1,6 +1,6 @@
 import { isDiskKey } from '../../../../../base/deviceKeys.ts';
 import { volumesOf } from '../../../../../base/guestDisk.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { redactedConfig } from '../../../../../pve/guestDetail.ts';
 import { disksByStorage } from '../../../checks/restore/restoreFindings.ts';
 import { parseTags, pendingTag } from '../../../execution/guestCalls/tags.ts';

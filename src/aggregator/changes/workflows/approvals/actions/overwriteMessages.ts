@@ -1,4 +1,9 @@
-import { defineFindings, informs, losesData, outage } from '../../../../../contract/findingCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  losesData,
+  outage,
+} from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Blockers, side effects and results of a restore over an existing guest. */
 export const overwriteMessages = defineFindings('overwrite', {

@@ -1,9 +1,9 @@
 import { deepEqual } from '../../../../../base/deepEqual.ts';
 import { formatNameList } from '../../../../../base/format.ts';
 import { joinSentences } from '../../../../../base/text.ts';
-import { type ExplainedFinding, explain } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import type { RequestReplica } from '../../../../../contract/intent/approvalRequest.ts';
+import { type ExplainedFinding, explain } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { lossMessages } from '../../../checks/findings/findingMessages.ts';
 import { findReplicaRisk } from '../../../checks/guards/replicas/replicaRisk.ts';

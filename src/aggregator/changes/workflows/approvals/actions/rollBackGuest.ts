@@ -1,5 +1,5 @@
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../../../pve/guestConfig.ts';

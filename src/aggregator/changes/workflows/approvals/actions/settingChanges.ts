@@ -1,8 +1,8 @@
 import { isNicKey, isVolumeKey } from '../../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../../../base/propertyString.ts';
-import type { Finding } from '../../../../../contract/finding.ts';
-import { type ExplainedFinding, explain } from '../../../../../contract/findingCatalog.ts';
+import type { Finding } from '../../../../../contract/operate/finding.ts';
+import { type ExplainedFinding, explain } from '../../../../../contract/operate/findingCatalog.ts';
 import { describeSetting } from '../../../checks/findings/describeSetting.ts';
 import { approvedActionMessages } from './approvedActionMessages.ts';
 import { type ActionEffect, toEffect } from './guardedAction.ts';

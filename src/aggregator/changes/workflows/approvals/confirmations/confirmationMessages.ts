@@ -1,4 +1,9 @@
-import { defineFindings, informs, unchecked, weakens } from '../../../../../contract/findingCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  unchecked,
+  weakens,
+} from '../../../../../contract/operate/findingCatalog.ts';
 
 /** The preview, the refusals and the results of confirming that a guest is the same as before. */
 export const confirmationMessages = defineFindings('guestConfirmation', {

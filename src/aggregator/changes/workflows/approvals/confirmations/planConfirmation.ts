@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { formatUtc } from '../../../../../base/formatTime.ts';
-import { worstFirst } from '../../../../../contract/finding.ts';
+import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ConfirmationPreview } from '../../../../../contract/intent/guestConfirmation.ts';
+import { worstFirst } from '../../../../../contract/operate/finding.ts';
 import {
   about,
   type ExplainedFinding,
   explanationsOf,
   toGuestSubject,
-} from '../../../../../contract/findingCatalog.ts';
-import { guestLabel } from '../../../../../contract/guestName.ts';
-import type { ConfirmationPreview } from '../../../../../contract/intent/guestConfirmation.ts';
+} from '../../../../../contract/operate/findingCatalog.ts';
 import { HttpFailure } from '../../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import type { GuestIdentity } from '../../../../../pve/guestIdentity.ts';

@@ -1,10 +1,10 @@
 import { joinSentences } from '../../../../../base/text.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import {
   type RequestComparison,
   requestComparisonSchema,
 } from '../../../../../contract/intent/approvalRequest.ts';
 import type { RequestVolume } from '../../../../../contract/intent/reclaimableSpace.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../../pve/api/paths.ts';
 import type { VolumeRequestRecord } from '../../../../store/repositories/approvalRequestRepository.ts';

@@ -1,10 +1,10 @@
 import { formatBytes } from '../../../../../base/format.ts';
 import { groupBy } from '../../../../../base/groupBy.ts';
 import { joinSentences, plainText } from '../../../../../base/text.ts';
-import type { Finding, FindingSubject } from '../../../../../contract/finding.ts';
-import { about, explain, toGuestSubject } from '../../../../../contract/findingCatalog.ts';
 import { guestTitle, type NamedGuest } from '../../../../../contract/guestName.ts';
 import type { RequestVolume } from '../../../../../contract/intent/reclaimableSpace.ts';
+import type { Finding, FindingSubject } from '../../../../../contract/operate/finding.ts';
+import { about, explain, toGuestSubject } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { lossMessages as messages } from '../../../checks/findings/findingMessages.ts';
 import { toArchive } from '../../../checks/guards/volumes/backupStanding.ts';

@@ -1,5 +1,5 @@
 import { defineMessages } from '../../../../../base/messageCatalog.ts';
-import { defineFindings, informs } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Refusals and results of requests to delete volumes. */
 export const volumeRequestMessages = defineFindings('volumeRequest', {

@@ -1,4 +1,4 @@
-import { defineFindings, informs } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of the read-only routes for the wizards that create and edit guests. */
 export const guidedChangeMessages = defineFindings('guidedChange', {

@@ -4,7 +4,7 @@ import {
   outage,
   unchecked,
   weakens,
-} from '../../../../../contract/findingCatalog.ts';
+} from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of the steps that edit backup jobs. */
 export const backupJobStepMessages = defineFindings('backupJobStep', {

@@ -1,7 +1,7 @@
 import { formatNameList } from '../../../../../base/format.ts';
 import { joinSentences } from '../../../../../base/text.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import type { OptionChoice } from '../../../../../contract/operate/optionChoices.ts';
 import { keepAll } from '../../../../../contract/operate/retention.ts';
 import { describeRetention } from '../../../../../domain/backups/describeJob.ts';

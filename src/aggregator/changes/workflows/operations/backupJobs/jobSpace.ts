@@ -1,7 +1,7 @@
 import { formatBytes, formatPercent } from '../../../../../base/format.ts';
 import { groupBy } from '../../../../../base/groupBy.ts';
 import { holdsGuestData } from '../../../../../base/guestDisk.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { keepAll } from '../../../../../contract/operate/retention.ts';
 import { backedUpBytes } from '../../../../../domain/backups/backupDisks.ts';
 import type { JobSpace } from '../../../../../domain/backups/proposeRetention.ts';

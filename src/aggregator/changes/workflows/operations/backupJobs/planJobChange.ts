@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto';
 import { formatNameList } from '../../../../../base/format.ts';
-import { worstFirst } from '../../../../../contract/finding.ts';
+import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { JobChange } from '../../../../../contract/intent/jobChange.ts';
+import { worstFirst } from '../../../../../contract/operate/finding.ts';
 import {
   about,
   distinct,
   type ExplainedFinding,
   explain,
   explanationsOf,
-} from '../../../../../contract/findingCatalog.ts';
-import { guestLabel } from '../../../../../contract/guestName.ts';
-import type { JobChange } from '../../../../../contract/intent/jobChange.ts';
+} from '../../../../../contract/operate/findingCatalog.ts';
 import { newJobParams } from '../../../../../contract/operate/newBackupJob.ts';
 import { normalizeRetention } from '../../../../../contract/operate/retention.ts';
 import { describeRetention } from '../../../../../domain/backups/describeJob.ts';

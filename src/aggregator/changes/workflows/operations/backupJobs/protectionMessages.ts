@@ -1,4 +1,4 @@
-import { defineFindings, informs } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of the operation that protects other guests' backups. */
 export const protectionMessages = defineFindings('backupProtection', {

@@ -1,5 +1,5 @@
-import type { Finding } from '../../../../../contract/finding.ts';
 import type { RetentionPreview } from '../../../../../contract/intent/jobChange.ts';
+import type { Finding } from '../../../../../contract/operate/finding.ts';
 import { lossMessages as messages } from '../../../checks/findings/findingMessages.ts';
 
 /**

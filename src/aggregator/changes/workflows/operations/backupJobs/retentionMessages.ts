@@ -5,7 +5,7 @@ import {
   unchecked,
   uncheckedDetail,
   weakens,
-} from '../../../../../contract/findingCatalog.ts';
+} from '../../../../../contract/operate/findingCatalog.ts';
 
 /** The notes of a retention's preview. */
 export const retentionMessages = defineFindings('retention', {

@@ -1,5 +1,5 @@
-import { type ExplainedFinding, explain } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import { type ExplainedFinding, explain } from '../../../../../contract/operate/findingCatalog.ts';
 import { backup as declaration } from '../../../../../contract/operate/guest/backup.ts';
 import { keepAll } from '../../../../../contract/operate/retention.ts';
 import { lostMountsOf } from '../../../../../domain/model/dependencies.ts';

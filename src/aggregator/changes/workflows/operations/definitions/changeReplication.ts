@@ -1,7 +1,7 @@
 import { joinSentences } from '../../../../../base/text.ts';
-import { type ExplainedFinding, explain } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import { defaultReplicationSchedule } from '../../../../../contract/model/storage/replicationSchedule.ts';
+import { type ExplainedFinding, explain } from '../../../../../contract/operate/findingCatalog.ts';
 import * as declarations from '../../../../../contract/operate/guest/replication.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import type { ReplicationState } from '../../../../../pve/clusterRecords.ts';

@@ -1,7 +1,7 @@
 import { deepEqual } from '../../../../../base/deepEqual.ts';
 import { formatUtc } from '../../../../../base/formatTime.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { createBackupJob as declaration } from '../../../../../contract/operate/guest/backupJobs.ts';
 import type { GuestOperationOptions } from '../../../../../contract/operate/guest/guestOperations.ts';
 import { keepAll, normalizeRetention } from '../../../../../contract/operate/retention.ts';

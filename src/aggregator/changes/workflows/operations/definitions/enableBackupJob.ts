@@ -1,5 +1,5 @@
-import { about, toGuestSubject } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import { about, toGuestSubject } from '../../../../../contract/operate/findingCatalog.ts';
 import {
   enableBackupJob as declaration,
   parseVmidList,

@@ -1,9 +1,9 @@
 import { formatBytes } from '../../../../../base/format.ts';
 import { parseFlag } from '../../../../../base/propertyString.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import { volumeUseUnknown } from '../../../../../contract/intent/approvalRequest.ts';
 import { reasonCodes } from '../../../../../contract/intent/reasonCodes.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { migrate as declaration } from '../../../../../contract/operate/guest/migrate.ts';
 import { blockerMessage } from '../../../../../contract/operate/preconditions.ts';
 import { freeMemoryAfter } from '../../../../../ha/localResources/checkMemory.ts';

@@ -1,4 +1,4 @@
-import { defineFindings, informs } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Texts of the steps for a guest whose configuration is moved away from an offline node. */
 export const movedGuestMessages = defineFindings('movedGuest', {

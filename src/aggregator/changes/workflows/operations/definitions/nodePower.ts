@@ -1,6 +1,6 @@
 import { forEachBounded } from '../../../../../base/forEachBounded.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import type { OperationOptions } from '../../../../../contract/operate/operations.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { type GuestAddress, nodePath } from '../../../../../pve/api/paths.ts';

@@ -1,7 +1,7 @@
 import { parsePropertyString } from '../../../../../base/propertyString.ts';
 import { joinSentences } from '../../../../../base/text.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import * as declarations from '../../../../../contract/operate/guest/power.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { haSid } from '../../../checks/feasibility/haConsequences.ts';

@@ -1,8 +1,8 @@
 import { formatNameList } from '../../../../../base/format.ts';
 import { shellLine } from '../../../../../base/shellLine.ts';
 import { joinSentences } from '../../../../../base/text.ts';
-import type { ExplainedFinding } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import * as declarations from '../../../../../contract/operate/guest/replication.ts';
 import { HttpFailure } from '../../../../../http/httpFailure.ts';
 import { orNull } from '../../../../../http/orNull.ts';

@@ -1,8 +1,8 @@
 import { formatBytes } from '../../../../../base/format.ts';
 import { compareNatural } from '../../../../../base/text.ts';
-import { explanationsOf } from '../../../../../contract/findingCatalog.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import { defaultReplicationSchedule } from '../../../../../contract/model/storage/replicationSchedule.ts';
+import { explanationsOf } from '../../../../../contract/operate/findingCatalog.ts';
 import { replicate as declaration } from '../../../../../contract/operate/guest/replication.ts';
 import type { OptionChoice } from '../../../../../contract/operate/optionChoices.ts';
 import { guardNewReplica } from '../../../checks/guards/replicas/replicaRules.ts';

@@ -1,9 +1,13 @@
 import type { Clock } from '../../../../../base/clock.ts';
 import { deepEqual } from '../../../../../base/deepEqual.ts';
 import { redactText } from '../../../../../base/redact.ts';
-import { worstFirst } from '../../../../../contract/finding.ts';
-import { distinct, type ExplainedFinding, explanationsOf } from '../../../../../contract/findingCatalog.ts';
 import { mayHaveConsequences } from '../../../../../contract/operate/consequences.ts';
+import { worstFirst } from '../../../../../contract/operate/finding.ts';
+import {
+  distinct,
+  type ExplainedFinding,
+  explanationsOf,
+} from '../../../../../contract/operate/findingCatalog.ts';
 import type {
   OperationStep,
   RootCommand,

@@ -1,4 +1,4 @@
-import { defineFindings, informs, unchecked } from '../../../../../contract/findingCatalog.ts';
+import { defineFindings, informs, unchecked } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Texts about the command with which `root` replaces an operation. */
 export const rootCommandMessages = defineFindings('rootCommand', {
