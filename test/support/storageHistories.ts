@@ -1,4 +1,4 @@
-import { fillingWarningDays, forecastStorage } from '../../src/domain/advisories/forecastStorage.ts';
+import { fillingWarningDays, forecastStorage } from '../../src/domain/alarms/advisories/forecastStorage.ts';
 import { createRandom } from '../../src/simulator/world/random.ts';
 
 /** Generates usage histories whose outcome is known, and scores the forecast on them. Sizes are shares of the pool. */

@@ -2,7 +2,7 @@ import { formatBytes } from '../../base/format.ts';
 import { plainText } from '../../base/text.ts';
 import type { StorageForecast } from '../../contract/model/storage/storageForecast.ts';
 import type { Cell } from '../../contract/pages/pageElements.ts';
-import { fillingWarningDays } from '../../domain/advisories/forecastStorage.ts';
+import { fillingWarningDays } from '../../domain/alarms/advisories/forecastStorage.ts';
 import { commonMessages } from '../text/commonMessages.ts';
 import { capacityMessages as messages } from './capacityMessages.ts';
 

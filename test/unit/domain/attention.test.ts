@@ -3,10 +3,14 @@ import type { Dismissal } from '../../../src/contract/model/alarms/acknowledgeme
 import type { Guest } from '../../../src/contract/model/guests/guest.ts';
 import { testCopyTag } from '../../../src/contract/model/guests/testCopy.ts';
 import { guestCoverageSchema } from '../../../src/contract/model/storage/backupCoverage.ts';
-import { attentionItems, describeGaps, listItems } from '../../../src/domain/advisories/attentionItems.ts';
-import { type AdvisoryEvidence, checkEvidence } from '../../../src/domain/advisories/checkEvidence.ts';
 import { narrowAdvisory } from '../../../src/domain/alarms/advisories/advisoryAlarms.ts';
 import { advisoryMessages } from '../../../src/domain/alarms/advisories/advisoryMessages.ts';
+import {
+  attentionItems,
+  describeGaps,
+  listItems,
+} from '../../../src/domain/alarms/advisories/attentionItems.ts';
+import { type AdvisoryEvidence, checkEvidence } from '../../../src/domain/alarms/advisories/checkEvidence.ts';
 import { buildFleet, buildGuest, builtAtMs } from '../../support/fleetBuilders.ts';
 import { vmLabel } from '../../support/guestLabels.ts';
 import { openModel } from '../ui/support.ts';

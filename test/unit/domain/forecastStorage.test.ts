@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { forecastStorage } from '../../../src/domain/advisories/forecastStorage.ts';
+import { forecastStorage } from '../../../src/domain/alarms/advisories/forecastStorage.ts';
 import { findForecastErrors } from '../../support/storageHistories.ts';
 
 const gib = 1024 ** 3;

@@ -1,8 +1,8 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { Cluster } from '../../../contract/model/cluster.ts';
-import { checkEvidence } from '../../../domain/advisories/checkEvidence.ts';
 import { canBeChecked } from '../../../domain/alarms/advisories/advisoryAlarms.ts';
+import { checkEvidence } from '../../../domain/alarms/advisories/checkEvidence.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { AdvisoryEvidenceReader, ClusterEvidence } from '../../collect/details/advisoryEvidence.ts';
 import type { AlarmEngine } from '../engine/alarmEngine.ts';

@@ -1,5 +1,5 @@
 import { dayMs } from '../../../base/units.ts';
-import { forecastStorage } from '../../../domain/advisories/forecastStorage.ts';
+import { forecastStorage } from '../../../domain/alarms/advisories/forecastStorage.ts';
 import type { pbsApi } from '../../../pbs/pbsApi.ts';
 
 type Usage = Awaited<ReturnType<typeof pbsApi.usage.readAll>>[number];

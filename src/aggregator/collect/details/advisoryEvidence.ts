@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
-import type { AdvisoryEvidence } from '../../../domain/advisories/checkEvidence.ts';
+import type { AdvisoryEvidence } from '../../../domain/alarms/advisories/checkEvidence.ts';
 import { ReadBudget } from '../polling/readBudget.ts';
 import type { UpdateStatusReader } from '../updates/updateStatusReader.ts';
 import type { FleetBackupReader } from './fleetBackups.ts';

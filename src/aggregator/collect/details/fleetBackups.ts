@@ -7,7 +7,7 @@ import { waitWithTimeout } from '../../../base/waitWithTimeout.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { storageSiteSchema } from '../../../contract/model/storage/backupCopy.ts';
 import type { FleetBackups, GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
-import type { GuestDetails } from '../../../domain/advisories/guestChecks.ts';
+import type { GuestDetails } from '../../../domain/alarms/advisories/guestChecks.ts';
 import type { StorageMap } from '../../../domain/hardware/storageMap.ts';
 import { mapInSlices } from '../../../http/mapInSlices.ts';
 import type { BackupListing } from '../backups/backupListing.ts';

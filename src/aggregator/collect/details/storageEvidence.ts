@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.ts';
-import type { AdvisoryEvidence, FillingDatastore } from '../../../domain/advisories/checkEvidence.ts';
+import type { AdvisoryEvidence, FillingDatastore } from '../../../domain/alarms/advisories/checkEvidence.ts';
 import type { BackupServers } from '../backupServers/backupServers.ts';
 import type { FleetCollector } from '../collector.ts';
 import type { StorageForecastReader } from './storageForecasts.ts';

@@ -5,8 +5,8 @@ import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import type { StorageForecast } from '../../../contract/model/storage/storageForecast.ts';
-import { forecastStorage, unknownForecast } from '../../../domain/advisories/forecastStorage.ts';
 import { advisoryMessages } from '../../../domain/alarms/advisories/advisoryMessages.ts';
+import { forecastStorage, unknownForecast } from '../../../domain/alarms/advisories/forecastStorage.ts';
 import type { ClusterApiClient } from '../clusterApiClient.ts';
 import type { FleetCollector } from '../collector.ts';
 import { detailReadMessages } from '../detailReadMessages.ts';

@@ -7,7 +7,7 @@ import {
   isAtLeast,
 } from '../../../contract/model/alarms/alarmSeverity.ts';
 import { alarmIdVariants } from '../../../contract/model/alarms/suppressionScope.ts';
-import { describeGaps } from '../../../domain/advisories/attentionItems.ts';
+import { describeGaps } from '../../../domain/alarms/advisories/attentionItems.ts';
 import type { AdvisoryMonitor } from '../../alarms/advisories/advisoryMonitor.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import type { AlarmRecorder } from '../../alarms/engine/alarmRecorder.ts';

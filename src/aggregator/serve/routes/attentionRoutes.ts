@@ -1,13 +1,13 @@
 import type { FastifyRequest } from 'fastify';
 import type { Clock } from '../../../base/clock.ts';
 import { type Attention, attentionRoutes as routes } from '../../../contract/alarms/attentionRoutes.ts';
+import { advisoryMessages } from '../../../domain/alarms/advisories/advisoryMessages.ts';
 import {
   attentionItems,
   describeGaps,
   dismissalMs,
   listItems,
-} from '../../../domain/advisories/attentionItems.ts';
-import { advisoryMessages } from '../../../domain/alarms/advisories/advisoryMessages.ts';
+} from '../../../domain/alarms/advisories/attentionItems.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import type { AdvisoryMonitor } from '../../alarms/advisories/advisoryMonitor.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';

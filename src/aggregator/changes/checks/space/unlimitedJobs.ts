@@ -4,7 +4,7 @@ import { dayMs, hourMs, minuteMs } from '../../../../base/units.ts';
 import { waitWithTimeout } from '../../../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../../../contract/model/fleet.ts';
 import { keepAll, keepCounts } from '../../../../contract/operate/retention.ts';
-import type { UnlimitedJob } from '../../../../domain/advisories/checkRetentions.ts';
+import type { UnlimitedJob } from '../../../../domain/alarms/advisories/checkRetentions.ts';
 import { defaultStorage } from '../../../../domain/model/systemDisk.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';

@@ -3,7 +3,7 @@ import { hourMs, minuteMs } from '../../../../base/units.ts';
 import { parseVolumeId } from '../../../../base/volumeId.ts';
 import { waitWithTimeout } from '../../../../base/waitWithTimeout.ts';
 import type { FleetRecords } from '../../../../contract/model/fleet.ts';
-import type { SurvivingDisk } from '../../../../domain/advisories/survivingDisks.ts';
+import type { SurvivingDisk } from '../../../../domain/alarms/advisories/survivingDisks.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../../pve/api/reader.ts';

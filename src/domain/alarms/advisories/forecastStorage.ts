@@ -1,6 +1,6 @@
-import { dayMs } from '../../base/units.ts';
-import type { StoragePoint } from '../../contract/model/storage/storageDetail.ts';
-import type { StorageForecast } from '../../contract/model/storage/storageForecast.ts';
+import { dayMs } from '../../../base/units.ts';
+import type { StoragePoint } from '../../../contract/model/storage/storageDetail.ts';
+import type { StorageForecast } from '../../../contract/model/storage/storageForecast.ts';
 import { growthSinceCleanup, lowestOf, monthlyGrowth, recentGrowth } from './growthRates.ts';
 
 /*

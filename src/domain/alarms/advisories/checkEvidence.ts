@@ -1,21 +1,15 @@
-import { formatBytes, formatNameList } from '../../base/format.ts';
-import type { StorageForecasts } from '../../contract/alarms/attentionRoutes.ts';
-import { isTestCopy } from '../../contract/model/guests/testCopy.ts';
-import type { ClusterUpdates } from '../../contract/model/updateStatus.ts';
-import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import {
-  type Advisory,
-  advisory,
-  type CheckResult,
-  fillingId,
-  joinResults,
-} from '../alarms/advisories/advisory.ts';
-import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
-import { namesOf } from '../alarms/guestNames.ts';
-import { isBlockedByLock } from '../alarms/rules/guestLocks.ts';
-import { lostGuestMessages } from '../alarms/rules/lostGuestMessages.ts';
-import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
-import { nameText, storageLabel } from '../text/labels.ts';
+import { formatBytes, formatNameList } from '../../../base/format.ts';
+import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.ts';
+import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
+import type { ClusterUpdates } from '../../../contract/model/updateStatus.ts';
+import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
+import type { ClusterEntry, FleetModel } from '../../fleet/fleetModel.ts';
+import { nameText, storageLabel } from '../../text/labels.ts';
+import { namesOf } from '../guestNames.ts';
+import { isBlockedByLock } from '../rules/guestLocks.ts';
+import { lostGuestMessages } from '../rules/lostGuestMessages.ts';
+import { type Advisory, advisory, type CheckResult, fillingId, joinResults } from './advisory.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
 import { checkRetentions, type UnlimitedJob } from './checkRetentions.ts';
 import { fillingWarningDays } from './forecastStorage.ts';
 import { checkGuestDetails, type GuestDetails } from './guestChecks.ts';

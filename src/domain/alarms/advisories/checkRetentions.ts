@@ -1,9 +1,9 @@
-import { formatBytes } from '../../base/format.ts';
-import type { StorageForecasts } from '../../contract/alarms/attentionRoutes.ts';
-import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
-import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
-import type { FleetModel } from '../fleet/fleetModel.ts';
-import { nameText, storageLabel } from '../text/labels.ts';
+import { formatBytes } from '../../../base/format.ts';
+import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.ts';
+import type { FleetModel } from '../../fleet/fleetModel.ts';
+import { nameText, storageLabel } from '../../text/labels.ts';
+import { advisory, type CheckResult } from './advisory.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
 
 /** An enabled job whose backups nothing removes, on a shared storage or on that of one node. */
 export interface UnlimitedJob {

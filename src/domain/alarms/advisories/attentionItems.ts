@@ -1,20 +1,24 @@
-import { plainText } from '../../base/text.ts';
-import { type Attention, type AttentionItem, attentionKinds } from '../../contract/alarms/attentionRoutes.ts';
-import type { Dismissal } from '../../contract/model/alarms/acknowledgement.ts';
-import { explainHiddenData } from '../../ha/checks/missingPrivileges.ts';
-import { type Advisory, advisory } from '../alarms/advisories/advisory.ts';
-import { canBeChecked } from '../alarms/advisories/advisoryAlarms.ts';
-import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
-import { checkRecords } from '../alarms/advisories/recordChecks.ts';
-import { type Alarm, severityOf } from '../alarms/alarm.ts';
-import { type FutileAttempt, withoutFutileRemedies } from '../alarms/futileRemedies.ts';
-import { vmidOf } from '../alarms/guestNames.ts';
-import { isAdvisoryKind } from '../alarms/kinds/advisoryKinds.ts';
-import { remediesFieldOf } from '../alarms/remedies.ts';
-import { describeKnownBackups } from '../alarms/rules/lostGuestAlarms.ts';
-import { lostGuestMessages } from '../alarms/rules/lostGuestMessages.ts';
-import { findDismissal } from '../alarms/suppression/dismissals.ts';
-import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
+import { plainText } from '../../../base/text.ts';
+import {
+  type Attention,
+  type AttentionItem,
+  attentionKinds,
+} from '../../../contract/alarms/attentionRoutes.ts';
+import type { Dismissal } from '../../../contract/model/alarms/acknowledgement.ts';
+import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
+import type { ClusterEntry, FleetModel } from '../../fleet/fleetModel.ts';
+import { type Alarm, severityOf } from '../alarm.ts';
+import { type FutileAttempt, withoutFutileRemedies } from '../futileRemedies.ts';
+import { vmidOf } from '../guestNames.ts';
+import { isAdvisoryKind } from '../kinds/advisoryKinds.ts';
+import { remediesFieldOf } from '../remedies.ts';
+import { describeKnownBackups } from '../rules/lostGuestAlarms.ts';
+import { lostGuestMessages } from '../rules/lostGuestMessages.ts';
+import { findDismissal } from '../suppression/dismissals.ts';
+import { type Advisory, advisory } from './advisory.ts';
+import { canBeChecked } from './advisoryAlarms.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
+import { checkRecords } from './recordChecks.ts';
 
 /** Converts between the alarms and the items of `/fleet/attention`, which is a released view of them. */
 

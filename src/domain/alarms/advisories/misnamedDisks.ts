@@ -1,12 +1,12 @@
-import { groupBy } from '../../base/groupBy.ts';
-import { safeLinePattern } from '../../base/shellLine.ts';
-import { plainText } from '../../base/text.ts';
-import { parseVolumeId } from '../../base/volumeId.ts';
-import { guestLabel } from '../../contract/guestName.ts';
-import type { Guest } from '../../contract/model/guests/guest.ts';
-import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
-import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
-import { renameDisksCommand } from '../backups/guestCommands.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { safeLinePattern } from '../../../base/shellLine.ts';
+import { plainText } from '../../../base/text.ts';
+import { parseVolumeId } from '../../../base/volumeId.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { renameDisksCommand } from '../../backups/guestCommands.ts';
+import { advisory, type CheckResult } from './advisory.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
 import type { GuestDetails } from './guestChecks.ts';
 
 /** Finds the disks that are named after another VMID. Proxmox deletes such a disk with the guest that has that VMID. */

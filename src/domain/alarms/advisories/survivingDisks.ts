@@ -1,9 +1,9 @@
-import { groupBy } from '../../base/groupBy.ts';
-import { plainText } from '../../base/text.ts';
-import { guestLabel } from '../../contract/guestName.ts';
-import type { Guest } from '../../contract/model/guests/guest.ts';
-import { advisory, type CheckResult } from '../alarms/advisories/advisory.ts';
-import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
+import { groupBy } from '../../../base/groupBy.ts';
+import { plainText } from '../../../base/text.ts';
+import { guestLabel } from '../../../contract/guestName.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import { advisory, type CheckResult } from './advisory.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
 import type { GuestDetails } from './guestChecks.ts';
 
 /** A disk that is named after the VMID that a recovered guest had before. */

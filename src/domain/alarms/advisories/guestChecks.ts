@@ -1,13 +1,13 @@
-import { formatCount } from '../../base/format.ts';
-import { plainText } from '../../base/text.ts';
-import type { Guest } from '../../contract/model/guests/guest.ts';
-import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
-import type { CheckResult } from '../alarms/advisories/advisory.ts';
-import { advisoryMessages as messages } from '../alarms/advisories/advisoryMessages.ts';
-import { guestAdvisory } from '../alarms/advisories/guestAdvisory.ts';
-import { hasOldSnapshot } from '../queries/guestFacets.ts';
-import { isPastRemovalDate } from '../snapshots/removalDate.ts';
-import { hasUsableBackup } from '../states/backupStates.ts';
+import { formatCount } from '../../../base/format.ts';
+import { plainText } from '../../../base/text.ts';
+import type { Guest } from '../../../contract/model/guests/guest.ts';
+import type { GuestCoverage } from '../../../contract/model/storage/backupCoverage.ts';
+import { hasOldSnapshot } from '../../queries/guestFacets.ts';
+import { isPastRemovalDate } from '../../snapshots/removalDate.ts';
+import { hasUsableBackup } from '../../states/backupStates.ts';
+import type { CheckResult } from './advisory.ts';
+import { advisoryMessages as messages } from './advisoryMessages.ts';
+import { guestAdvisory } from './guestAdvisory.ts';
 
 /** The checks of snapshots and excluded disks. Each advisory counts the same guests as the search that it links to. */
 
