@@ -76,7 +76,7 @@ export const testRuns = {
       'test/e2e/startBrowser.test.ts',
       'test/released/globalGitInstall.slow.test.ts',
       'test/released/installed.test.ts',
-      'test/service/manualExamples.slow.test.ts',
+      'test/service/cli/manualExamples.slow.test.ts',
     ],
     omittedComponents: ['other-browsers'],
     takesSamples: true,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { launchBrowser } from '../../scripts/lib/browser.ts';
+import { startSignInService } from '../service/access/signInHarness.ts';
 import { serviceKey } from '../service/harness.ts';
-import { startSignInService } from '../service/signInHarness.ts';
 import { startPostgres } from '../support/postgresServer.ts';
 
 describe('the browser console while PostgreSQL is down', function () {

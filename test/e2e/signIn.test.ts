@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { failureStateMessages } from '../../src/domain/states/failureStateMessages.ts';
 import { connectionSetupMessages as messages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { accessMessages } from '../../src/ui/access/accessMessages.ts';
-import { type SignInService, startSignInService } from '../service/signInHarness.ts';
+import { type SignInService, startSignInService } from '../service/access/signInHarness.ts';
 import { messagePattern } from '../support/messagePattern.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';

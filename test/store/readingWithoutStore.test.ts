@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { apiErrorMessages } from '../../src/aggregator/serve/apiErrorMessages.ts';
+import { type SignInService, startSignInService } from '../service/access/signInHarness.ts';
 import { eventually, serviceKey } from '../service/harness.ts';
-import { type SignInService, startSignInService } from '../service/signInHarness.ts';
 import { callTool, connectMcp } from '../support/mcpClient.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { CookieClient } from '../support/signIn/cookieClient.ts';

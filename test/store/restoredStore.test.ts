@@ -7,8 +7,11 @@ import { findPostgres } from '../../scripts/lib/postgres.mjs';
 import { rollingMessages } from '../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { serviceKey } from '../service/harness.ts';
-import { startTwoClusters, type TwoClusterService } from '../service/twoClusterHarness.ts';
-import { startWaitingRollingUpdate, waitForRollingState } from '../service/waitingRollingUpdate.ts';
+import {
+  startWaitingRollingUpdate,
+  waitForRollingState,
+} from '../service/maintenance/waitingRollingUpdate.ts';
+import { startTwoClusters, type TwoClusterService } from '../service/recovery/twoClusterHarness.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { CookieClient } from '../support/signIn/cookieClient.ts';
 import { describeOnEngines } from './support/engines.ts';
