@@ -48,6 +48,8 @@ export interface LoadMetrics {
   staticStatsOf(sid: string): ServiceCapacity | undefined;
   dynamicStatsOf(sid: string): ServiceLoad | undefined;
   isRunning(sid: string, node: string): boolean;
+  /** Counts each node's running guests without an HA resource. Empty for an HA manager before 5.1.2, which omits them. */
+  countOtherGuests(): ReadonlyMap<string, number>;
   /** Logs an error or a warning that has no event of its own. */
   logError(): void;
   logWarning(): void;

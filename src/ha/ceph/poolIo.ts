@@ -138,7 +138,8 @@ export class PoolIo {
     const expectedDegraded = this.#countPgsInPools((candidate, copies) => copies < (candidate.size ?? 0));
     if (pgs.recovering === 0 && expectedDegraded >= pgs.degraded) return ioContinues;
     const params = { pool: sanitizeName(pool.name) };
-    // An outdated copy still counts toward min_size. A copy that is being backfilled does not.
+    // An outdated copy still counts toward min_size. A copy that is being backfilled does not. Proxmox does not show
+    // which OSD has it, and `cmd-safety` takes one OSD at a time and has one result for all pools.
     const recovering: IoVerdict = { io: 'unsafe', reason: cephMessages.recoveryUnfinished(params) };
     if (pgs.undersizedRecovering === 0) return recovering;
     // Ceph counts these groups for the whole cluster, so the pool is assumed to have its share of them.

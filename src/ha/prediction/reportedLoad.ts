@@ -3,7 +3,7 @@ import { missingDataMessages } from '../checks/missingDataMessages.ts';
 import type { LoadMetrics } from '../haEnvironment.ts';
 import { compareCodeUnits } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
-import { guestsBySid } from './guestIds.ts';
+import { guestsBySid, sidOf } from './guestIds.ts';
 
 /** Converts a cluster snapshot to the load metrics that HA's schedulers use in a prediction. */
 
@@ -11,7 +11,9 @@ import { guestsBySid } from './guestIds.ts';
  * Provides the load schedulers with the reported node capacity, guest sizes and guest usage. Unreported values are
  * omitted, and a running service without metrics counts as idle. Guests are indexed on first use.
  */
-export function toLoadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
+export function toLoadMetrics(snapshot: ClusterSnapshot): LoadMetrics {
+  const { nodes, guests } = snapshot;
+  let otherGuests: ReadonlyMap<string, number> | undefined;
   let index: ReadonlyMap<string, Guest> | undefined;
   const guestOf = (sid: string): Guest | undefined => {
     index ??= guestsBySid(guests);
@@ -34,9 +36,24 @@ export function toLoadMetrics({ nodes, guests }: ClusterSnapshot): LoadMetrics {
       const guest = guestOf(sid);
       return guest?.status === 'running' && guest.node === node;
     },
+    countOtherGuests: () => {
+      otherGuests ??= countOtherGuests(snapshot);
+      return otherGuests;
+    },
     logError: () => undefined,
     logWarning: () => undefined,
   };
+}
+
+function countOtherGuests({ cluster, guests, resources }: ClusterSnapshot): Map<string, number> {
+  const counts = new Map<string, number>();
+  // The API does not report the HA manager's version. The fencing status came with 5.1.3, one version after this count.
+  if (cluster.fencing.state === 'unsupported') return counts;
+  const managed = new Set(resources.map(({ sid }) => sid));
+  for (const guest of guests)
+    if (guest.status === 'running' && guest.node !== null && !managed.has(sidOf(guest)))
+      counts.set(guest.node, (counts.get(guest.node) ?? 0) + 1);
+  return counts;
 }
 
 /** Returns the reasons why the predicted load comparison may differ from HA's. The list is empty if it is exact. */

@@ -1,13 +1,15 @@
+import type { LoadMetrics } from '../haEnvironment.ts';
 import type { Scheduler, UsedNodes } from './scheduler.ts';
 
-/** The basic scheduler, which prefers the node with the fewest services. */
+/** The basic scheduler, which prefers the node with the fewest services and other running guests. */
 export class BasicScheduler implements Scheduler {
   readonly mode = 'basic';
   readonly #counts: Map<string, number>;
   readonly #used = new Map<string, UsedNodes>();
 
-  constructor(nodes: readonly string[]) {
-    this.#counts = new Map(nodes.map((node) => [node, 0]));
+  constructor(metrics: LoadMetrics, nodes: readonly string[]) {
+    const others = metrics.countOtherGuests();
+    this.#counts = new Map(nodes.map((node) => [node, others.get(node) ?? 0]));
   }
 
   set(sid: string, used: UsedNodes): void {

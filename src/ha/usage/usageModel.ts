@@ -109,11 +109,11 @@ export function chooseScheduler(
   nodes: readonly string[],
   services: Readonly<Record<string, ServiceConfig>>,
 ): Scheduler {
-  if (mode === 'basic') return new BasicScheduler(nodes);
+  if (mode === 'basic') return new BasicScheduler(metrics, nodes);
   if (mode === 'static' || mode === 'dynamic') {
     const scheduler = LoadScheduler.create(metrics, mode, nodes, services);
     if (scheduler !== null) return scheduler;
   }
   metrics.logWarning();
-  return new BasicScheduler(nodes);
+  return new BasicScheduler(metrics, nodes);
 }

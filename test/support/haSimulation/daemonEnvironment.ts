@@ -190,6 +190,10 @@ export class DaemonEnvironment implements HaEnvironment {
     return this.#cluster.services.isRunning(sid, node);
   }
 
+  countOtherGuests(): ReadonlyMap<string, number> {
+    return new Map();
+  }
+
   acquire(lock: string): boolean {
     const outcome = this.isQuorate()
       ? this.#cluster.stores.locks.acquire(lock, this.node, this.now())

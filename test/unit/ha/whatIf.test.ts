@@ -48,6 +48,22 @@ describe('the node failure prediction', () => {
     });
   });
 
+  it('counts running guests without HA where the HA manager does', () => {
+    const targetsWith = (state: 'armed' | 'unsupported') => {
+      const others = [guest(301, 'pve2'), guest(302, 'pve2'), guest(303, 'pve3')];
+      const stopped = [304, 305].map((vmid) => guest(vmid, 'pve3', { status: 'stopped' }));
+      const snapshot = snapshotWith({
+        cluster: buildCluster('prod', { fencing: buildFencing({ state }) }),
+        resources: [service(101, 'pve1'), service(102, 'pve1')],
+        guests: [guest(101, 'pve1'), guest(102, 'pve1'), ...others, ...stopped],
+      });
+      return whatIf(snapshot, ['pve1']).resources.map(({ to }) => to);
+    };
+    // A real cluster with version 9.2 chose these nodes.
+    assert.deepEqual(targetsWith('armed'), ['pve3', 'pve2']);
+    assert.deepEqual(targetsWith('unsupported'), ['pve2', 'pve3']);
+  });
+
   it('predicts for the quorate partition only if the data is known to come from it', () => {
     const outcomeWith = (respondingNode: string, endpoint: string, online = false) => {
       const views = [

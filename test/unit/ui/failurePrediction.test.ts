@@ -312,7 +312,7 @@ describe('predictions for a cluster that is slow to evaluate', () => {
 
   it('show the progress while a large cluster is first loaded, and then do not wait for the time budget', async () => {
     const clock = new FakeClock(builtAtMs);
-    const model = new FleetModel(clock, { timeFraction: 0.001, burstMs: -1_000 });
+    const model = new FleetModel(clock, { backgroundBudget: { timeFraction: 0.001, burstMs: -1_000 } });
     const { cluster, nodes } = snapshotWith();
     const vmids = Array.from({ length: 400 }, (_, index) => 1_000 + index);
     const connection = new FakeConnection({

@@ -29,6 +29,7 @@ import {
   requestStates,
   type SimCluster,
   type SimNode,
+  sidOf,
 } from '../model.ts';
 import { ruleOfSection, sectionOfGroup, sectionOfRule } from './configSections.ts';
 
@@ -232,6 +233,18 @@ export class NodeEnvironment implements HaEnvironment {
       guest.startedAtMs !== null &&
       this.#readableStore.guestNodes.get(guest.vmid) === node
     );
+  }
+
+  countOtherGuests(): ReadonlyMap<string, number> {
+    const counts = new Map<string, number>();
+    if (!this.#cluster.release.hasFencingStatus) return counts;
+    const { resources, guestNodes } = this.#readableStore;
+    for (const guest of this.#cluster.guests.values()) {
+      const node = guestNodes.get(guest.vmid);
+      if (node !== undefined && guest.startedAtMs !== null && !resources.has(sidOf(guest)))
+        counts.set(node, (counts.get(node) ?? 0) + 1);
+    }
+    return counts;
   }
 
   acquire(lock: string): boolean {
