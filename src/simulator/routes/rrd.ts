@@ -43,7 +43,7 @@ export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterVie
       iowait: node.cpu * factor * 0.02,
       loadavg: node.cpu * node.cores * factor,
       memtotal: node.memoryBytes,
-      memused: Math.min(node.memoryBytes, node.usedMemoryBytes * factor),
+      memused: Math.min(node.memoryBytes, Math.max(node.usedMemoryBytes * factor, leakedBytes(node, time))),
       swaptotal: 8_589_930_496,
       swapused: 0,
       roottotal: node.rootBytes,
@@ -58,6 +58,12 @@ export function nodeSeries(node: SimNode, timeframe: Timeframe, view: ClusterVie
       point[`pressure${key}`] = 0;
     return point;
   });
+}
+
+/** Returns the memory that a leak has filled in the half hour before an out-of-memory kill, or 0 at other times. */
+function leakedBytes({ outOfMemoryAtMs, memoryBytes }: SimNode, time: number): number {
+  if (outOfMemoryAtMs === null || time * 1000 > outOfMemoryAtMs) return 0;
+  return memoryBytes * Math.max(0, 1 - (outOfMemoryAtMs - time * 1000) / 1_800_000);
 }
 
 /** Returns a storage's RRD series, in which usage grew by a tenth over the timeframe. */

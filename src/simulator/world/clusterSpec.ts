@@ -168,6 +168,7 @@ function buildNode(
     isolated: false,
     member: true,
     lostAtMs: null,
+    outOfMemoryAtMs: null,
     bootedAtMs: nowMs - random.between(40, 2400) * hourMs,
     readyAtMs: 0,
     frozenStore: null,

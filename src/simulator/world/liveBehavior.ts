@@ -182,6 +182,8 @@ class LiveBehavior implements WorldBehavior {
     if (guest?.type !== 'qemu' || guest.startedAtMs === null)
       throw new WorldCommandError(`There is no running VM ${vmid} in ${this.#cluster.name}.`);
     logOutOfMemoryKill(this.#cluster, guest, nowMs);
+    const node = this.#cluster.nodes.get(this.#cluster.store.guestNodes.get(vmid) ?? '');
+    if (node !== undefined) node.outOfMemoryAtMs = nowMs;
     stopGuest(guest);
     this.#cluster.revision += 1;
   }

@@ -158,6 +158,8 @@ export interface SimNode {
   member: boolean;
   /** When contact with the main partition was lost; null while there is contact. */
   lostAtMs: number | null;
+  /** When the kernel last killed a guest for lack of memory. */
+  outOfMemoryAtMs: number | null;
   /** When the current boot began. */
   bootedAtMs: number;
   /** What it has logged besides its tasks, and its earlier boots. */
