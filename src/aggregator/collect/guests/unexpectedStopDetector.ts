@@ -157,7 +157,7 @@ export class UnexpectedStopDetector {
       const stopTasks = tasks.filter(
         (task) =>
           explainsStop(task, seen, nowMs) &&
-          !this.#hasRunSince(task, stop) &&
+          !this.#hasRunSince(task, stop, tasks) &&
           !isMigrationCleanup(task, tasks, stop.node),
       );
       // A backup restores the guest's previous state. It temporarily runs a stopped VM to read its disks.
@@ -168,7 +168,7 @@ export class UnexpectedStopDetector {
             !this.#isContainer(stop)
           : !restartTaskPattern.test(type) &&
             (!stopsGuestAsStep({ type }) || hasTaskSucceeded({ status })) &&
-            !wasStartedAfter(startMs, stop, tasks),
+            findStartsAfter(startMs, stop, tasks).length === 0,
       );
       const dueMs =
         stopTasks.length === 0
@@ -255,15 +255,19 @@ export class UnexpectedStopDetector {
 
   /** Whether a guest was seen running well after a task had ended, so that the task did not stop it. */
   #hasRunSince(
-    { upid, type, endMs, status }: ClusterTask,
-    { afterMs, runningSinceMs }: TrackedStop,
+    { upid, type, startMs, endMs, status }: ClusterTask,
+    stop: TrackedStop,
+    tasks: readonly ClusterTask[],
   ): boolean {
+    const { afterMs, runningSinceMs } = stop;
     if (endMs === null || afterMs === null) return false;
     if (type === 'vzdump' && endMs + backupMarginMs < afterMs) return true;
     const finishedMs = this.#finishedMs.get(upid) ?? afterMs;
-    // A guest can still obey a shutdown request after its task has timed out.
+    // A guest can still obey a shutdown request after its task has timed out, but not after its next start.
     const isPending = type.endsWith('shutdown') && status !== 'OK' && runningSinceMs < finishedMs;
-    return !isPending && finishedMs + statusLagMs < afterMs;
+    return isPending
+      ? findStartsAfter(startMs, stop, tasks).some((start) => this.#hasRunSince(start, stop, tasks))
+      : finishedMs + statusLagMs < afterMs;
   }
 
   /** Records a guest's status. Guests on an unresponsive node keep their last known state. */
@@ -307,9 +311,13 @@ export class UnexpectedStopDetector {
   }
 }
 
-/** Whether a guest was started between the beginning of a task and its observed stop, which the task then did not cause. */
-function wasStartedAfter(taskStartMs: number, stop: TrackedStop, tasks: readonly ClusterTask[]): boolean {
-  return tasks.some(
+/** Returns the starts of a guest between the beginning of a task and its observed stop, which the task then did not cause. */
+function findStartsAfter(
+  taskStartMs: number,
+  stop: TrackedStop,
+  tasks: readonly ClusterTask[],
+): ClusterTask[] {
+  return tasks.filter(
     ({ vmid, type, status, startMs }) =>
       vmid === stop.vmid &&
       /^(?:qm|vz)start$/.test(type) &&

@@ -138,6 +138,24 @@ describe('unexpected stops', () => {
     assert.deepEqual(stops.list, []);
   });
 
+  it('include at once a guest that has been started since its shutdown failed', () => {
+    const tasks = [
+      task('vzshutdown', 101, {
+        startMs: stopMs - 370_000,
+        endMs: stopMs - 365_000,
+        status: 'unexpected status',
+      }),
+      task('vzstart', 101, { startMs: stopMs - 330_000, endMs: stopMs - 325_000 }),
+    ];
+    const stops = new UnexpectedStopDetector();
+    stops.observe([buildGuest(101)], stopMs - 400_000, stopMs - 400_000);
+    stops.evaluate(tasks, stopMs - 320_000);
+    stops.observe([buildGuest(101)], stopMs - 5_000, stopMs - 5_000);
+    stops.observe([buildGuest(101, { status: 'stopped' })], stopMs, stopMs);
+    stops.evaluate(tasks, stopMs + 20_000);
+    assert.deepEqual(stops.list, [{ vmid: 101, sinceMs: stopMs }]);
+  });
+
   it('exclude guests of a node that was shut down, however long it was offline', () => {
     const minuteMs = 60_000;
     const stops = new UnexpectedStopDetector();
