@@ -12,12 +12,12 @@ export type ChangeQuestion = Omit<Review, 'button' | 'preview' | 'name'> & {
 
 /**
  * Shows a change with any number of buttons, and resolves to the selected one. If the text does not fit in a dialog,
- * the change is confirmed on a page that shows all of it.
+ * the change is confirmed on a page that shows all of it. If no button makes a change, the text opens on request.
  *
  * @param passive the buttons that do not make the change.
  */
 export async function askWithPreview<Id extends string>(
-  host: Pick<Host, 'ask' | 'confirm'>,
+  host: Pick<Host, 'ask' | 'confirm' | 'showText'>,
   question: ChangeQuestion,
   buttons: Buttons<Id>,
   passive: readonly NoInfer<Id>[] = [],
@@ -35,16 +35,25 @@ export async function askWithPreview<Id extends string>(
   const fits = countDialogLines(review) <= maxDialogLines;
   if (first !== undefined && visible.length === 1 && (question.preview !== undefined || !fits))
     return confirm(first);
-  const isComplete = fits || first === undefined;
-  const lines = isComplete
+  const lines = fits
     ? dialogLines(review)
-    : [...summaryLines(preview).slice(0, 1), messages.continuesOnPage()];
-  const hasDetails = isComplete && first !== undefined && preview.details.length > 0;
+    : first === undefined
+      ? [...dialogLines(review).slice(0, 1), messages.continuesInDetails()]
+      : [...summaryLines(preview).slice(0, 1), messages.continuesOnPage()];
+  const hasDetails = first === undefined ? !fits : fits && preview.details.length > 0;
   const choice = await host.ask<Id | 'details'>(title, lines.join('\n'), {
     ...buttons,
     details: hasDetails ? messages.showDetails() : null,
   } as Buttons<Id | 'details'>);
-  if (choice === 'details') return first && confirm(first, { isOnPage: true, isExpanded: true });
+  if (choice === 'details') {
+    if (first !== undefined) return confirm(first, { isOnPage: true, isExpanded: true });
+    await host.showText({
+      kind: 'text',
+      name: messages.details(),
+      content: `${dialogLines(review).join('\n')}\n`,
+    });
+    return undefined;
+  }
   const selected = changing.find(({ id }) => id === choice);
-  return isComplete || selected === undefined ? choice : confirm(selected, { isOnPage: true });
+  return fits || selected === undefined ? choice : confirm(selected, { isOnPage: true });
 }

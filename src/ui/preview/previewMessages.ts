@@ -8,6 +8,7 @@ export const previewMessages = defineMessages('preview', {
   details: 'Details',
   detailsWithFacts: 'Details ({count} more {count:fact|facts})',
   showDetails: 'Show Details',
+  continuesInDetails: 'Select Show Details to read the rest.',
   continuesOnPage: 'The next page shows all consequences, before anything changes.',
   cancel: 'Cancel',
   question: '{action}?',

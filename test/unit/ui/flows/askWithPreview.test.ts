@@ -39,6 +39,19 @@ describe('a question about a change with several buttons', () => {
     assert.equal((await ask(20, 'drain', false)).answer, undefined);
   });
 
+  it('keeps the dialog short if no button makes a change, and opens the whole text on request', async () => {
+    const shown: string[] = [];
+    const host = {
+      ask: async (_title: string, detail: string) => shown.push(detail) && 'details',
+      showText: async (source) => void shown.push('content' in source ? source.content : ''),
+    } as Pick<Host, 'showText'> as Host;
+    const remarks = Array.from({ length: 20 }, (_, index) => `Guest ${index} stays`);
+    const answer = await askWithPreview(host, { title: 'Drain?', remarks }, { plan: 'Show Plan' }, ['plan']);
+    assert.equal(answer, undefined);
+    assert.ok((shown[0] ?? '').split('\n').length < maxDialogLines);
+    assert.deepEqual(shown[1]?.trim().split('\n'), remarks);
+  });
+
   it('needs no page for a button that changes nothing', async () => {
     const { answer, pages } = await ask(20, 'plan');
     assert.deepEqual([answer, pages], ['plan', []]);
