@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { exitCodes } from '../../../src/cli/exitCodes.ts';
+import { shortAlarmId } from '../../../src/cli/operator/alarms/alarmCommands.ts';
 import { runOperatorCommandLine } from '../../../src/cli/operator/operatorCommands.ts';
+import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { PageAction } from '../../../src/contract/pages/pageElements.ts';
 import type { Alarm } from '../../../src/domain/alarms/alarm.ts';
 import { evidenceMessages as messages } from '../../../src/domain/alarms/evidence/evidenceMessages.ts';
@@ -104,6 +106,21 @@ describe('the evidence of an alarm in the clients', function () {
     assert.match((await cli('explain', id)).stdout, /Cause\n.*out-of-memory killer/);
     assert.match((await cli('logs', '--alarm', id)).stdout, /Killed process/);
     assert.equal((await cli('explain', 'absent')).code, exitCodes.failed);
+  });
+
+  it('is printed for the short ID of an advisory', async () => {
+    const advisory = await eventually(
+      async () => {
+        const alarms: FleetAlarm[] = JSON.parse(
+          (await cli('alarms', '--advisories', '--json')).stdout,
+        ).alarms;
+        return alarms.find((each) => each.advisory !== undefined);
+      },
+      (found) => found !== undefined,
+    );
+    const { code, stdout } = await cli('explain', shortAlarmId(advisory?.id ?? ''), '--json');
+    assert.equal(code, exitCodes.ok);
+    assert.equal(JSON.parse(stdout).id, advisory?.id);
   });
 
   it('leads with the edit of a setting that the error names, and with Start after a change', () => {

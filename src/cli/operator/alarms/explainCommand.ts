@@ -12,7 +12,7 @@ import { defineCommand, withCluster } from '../common/operatorCommand.ts';
 import { operatorMessages } from '../common/operatorMessages.ts';
 import { printResult, printsForPerson } from '../common/output.ts';
 import { printRemedies } from '../common/remedyNotes.ts';
-import { readCurrentAlarms, shortAlarmId } from './alarmCommands.ts';
+import { readCurrentAlarms, readWithAdvisories, shortAlarmId } from './alarmCommands.ts';
 import { logsMessages as messages } from './logsMessages.ts';
 
 /** Prints a current or past alarm with its evidence. */
@@ -74,6 +74,7 @@ export async function readIncident(server: ServerConnection, given: string, clus
   const id =
     find(await readCurrentAlarms(server, cluster)) ??
     find((await server.call(alarmRoutes.alarmHistory, { query: { cluster } })).alarms) ??
+    find(await readWithAdvisories(server, cluster)) ??
     given;
   const { alarm } = await server
     .call(alarmRoutes.alarmEvidence, { query: { id }, timeoutMs: longTimeoutMs })
