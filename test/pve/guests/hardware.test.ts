@@ -56,7 +56,7 @@ function defineTests(lab: Lab): void {
       (await plan(change)).verdicts[0]?.findings.filter(({ code }) => code === 'saved_as_pending').length,
       3,
     );
-    await apply(change);
+    assertSucceeded(await apply(change));
     const rows = await vm.get<{ key: string; pending?: string }[]>('/pending');
     assert.deepEqual(rows.flatMap(({ key, pending }) => (pending === undefined ? [] : key)).sort(), [
       'boot',

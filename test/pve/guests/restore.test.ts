@@ -21,7 +21,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
   const guests: Guest[] = [];
   let original: Guest;
   let backup: string;
-  let backupError: string | null = null;
+  let skipReason: string | null = null;
 
   const macOf = async (guest: Guest) => /(?:\w\w:){5}\w\w/.exec(String((await guest.config()).net0))?.[0];
   const reserve = (): Guest => {
@@ -36,18 +36,8 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
     original = await (kind === 'lxc' ? lab.createContainer(node, options) : lab.createVm(node, options));
     guests.push(original);
     await original.write('PUT', '/config', { tags: `${lab.tag};proxbox-pending-deletion` });
-    try {
-      await pve.write('POST', `/nodes/${node}/vzdump`, {
-        vmid: original.vmid,
-        storage: settings.backupStorage,
-        remove: 0,
-      });
-    } catch (error) {
-      // Only the QEMU that Proxmox builds can back up VMs.
-      if (kind === 'lxc') throw error;
-      backupError = (error as Error).message;
-      return;
-    }
+    skipReason = await lab.tryBackUp(original);
+    if (skipReason !== null) return;
     await original.write('PUT', '/config', { tags: lab.tag, cores: 2 });
     const route = `/operate/clusters/${cluster}/backups?vmid=${original.vmid}&storage=${settings.backupStorage}`;
     const { backups } = parseResponse(backupListSchema, await aggregator.ok('GET', route));
@@ -57,7 +47,7 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
 
   const test = (title: string, body: () => Promise<void>): void =>
     void it(title, function () {
-      return backupError === null ? body() : lab.skip(this, `Proxmox cannot back up a VM (${backupError})`);
+      return skipReason === null ? body() : lab.skip(this, skipReason);
     });
 
   test('creates a stopped guest with new MAC addresses under a new VMID', async () => {

@@ -101,10 +101,11 @@ function defineTests(lab: Lab, kind: Guest['kind']): void {
     await assert.rejects(user.write('POST', '/migrate', options));
   });
 
-  it('block an overwrite', async () => {
+  it('block an overwrite', async function () {
     await attach();
     const storage = settings.backupStorage;
-    await pve.write('POST', `/nodes/${node}/vzdump`, { vmid: owner.vmid, storage });
+    const skipReason = await lab.tryBackUp(owner);
+    if (skipReason !== null) lab.skip(this, skipReason);
     const [backup] = await pve.get<{ volid: string }[]>(`/nodes/${node}/storage/${storage}/content`, {
       content: 'backup',
       vmid: owner.vmid,

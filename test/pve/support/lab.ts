@@ -73,7 +73,18 @@ export class Lab implements CleanupTarget {
       hostname: `acceptance-${guest.vmid}`,
       tags: this.tag,
     });
+    await this.#awaitNextSecond(node);
     return guest;
+  }
+
+  /**
+   * Proxmox dates tasks and backups in whole seconds, and only that order shows that a backup is of a new container. The
+   * accelerated simulator can create a container and back it up within one second.
+   */
+  async #awaitNextSecond(node: string): Promise<void> {
+    const readSeconds = async () => (await this.pve.get<{ time: number }>(`/nodes/${node}/time`)).time;
+    const startSeconds = await readSeconds();
+    await this.pve.until(`the clock of ${node} to advance`, async () => (await readSeconds()) > startSeconds);
   }
 
   /** Returns the drive option for a new 1 GiB VM disk, in a format that supports snapshots. */
@@ -87,6 +98,19 @@ export class Lab implements CleanupTarget {
     const found = rows.find(({ storage }) => storage === name);
     assert.ok(found, `the cluster has no storage ${name}`);
     return found;
+  }
+
+  /** Backs up a guest. Returns the reason to skip a test if that fails for a VM, and otherwise `null`. */
+  async tryBackUp(guest: Guest): Promise<string | null> {
+    const params = { vmid: guest.vmid, storage: this.settings.backupStorage, remove: 0 };
+    try {
+      await this.pve.write('POST', `/nodes/${await guest.node()}/vzdump`, params);
+      return null;
+    } catch (error) {
+      // Only the QEMU that Proxmox builds can back up VMs.
+      if (guest.kind === 'lxc') throw error;
+      return `Proxmox cannot back up a VM (${(error as Error).message})`;
+    }
   }
 
   /** Returns this run's guests that have a name. Clones are found this way, because Proxmox chooses their VMID. */
