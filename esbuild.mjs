@@ -179,6 +179,25 @@ const separateMcpSdk = {
   },
 };
 
+/** The files whose `import()` calls can run long after the server has started, or can import the server. */
+const lateImporters =
+  /[\\/](?:createAggregator|openAggregator|changeListRoutes|metricsRoutes|pveConsole|cli[\\/]commands)\.ts$/;
+
+/**
+ * Keeps what these files import on first use in the program's own file, which evaluates it only then. A separate file
+ * would be gone after an upgrade of the package, while the old process is still running. It would save no memory either.
+ * @type {esbuild.Plugin}
+ */
+const evaluateOnFirstUse = {
+  name: 'evaluate-on-first-use',
+  setup({ onLoad }) {
+    onLoad({ filter: lateImporters }, ({ path: file }) => ({
+      contents: readFileSync(file, 'utf8').replaceAll(/await import\((\s*'\.)/g, 'require($1'),
+      loader: 'ts',
+    }));
+  },
+};
+
 /**
  * The server finds the browser console and the MCP SDK next to its own file. If a lazily loaded module imports the
  * server, esbuild moves the server into the folder of the chunks, where it finds neither.
@@ -267,7 +286,12 @@ function configurations({ production, tests, outdir }) {
         ...node,
         entryPoints: { [program]: entry },
         outdir,
-        plugins: [requireNodeModules, separateMcpSdk, writeAsAscii],
+        plugins: [
+          requireNodeModules,
+          separateMcpSdk,
+          writeAsAscii,
+          ...(program === 'aggregator' ? [evaluateOnFirstUse] : []),
+        ],
         external: unusedPackages,
         // Keeps the PostgreSQL, mail, SSH and single sign-on libraries, and the commands of proxbox, out of memory until they are used.
         splitting: program === 'aggregator' || program === 'proxbox',

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from '../esbuild.mjs';
 import { nullLogger } from '../src/base/logger.ts';
-import { demoAddress } from '../src/extension/demo/demoAddress.ts';
+import { localAddress } from '../src/client/sharing/localSocket.ts';
 import { joinDemo, stopDemo } from '../src/extension/demo/sharedDemo.ts';
 import { announce, cacheDir, isWindows, rootDir } from './lib/base.mjs';
 import {
@@ -53,7 +53,7 @@ const portFile = path.join(runDir, 'port');
 const ownerFile = path.join(runDir, 'owner');
 
 const demoId = randomBytes(8).toString('hex');
-const demoSocket = demoAddress([demoId, 'demo']);
+const demoSocket = localAddress('demo', [demoId, 'demo']);
 
 let server: EditorServer | undefined;
 let stopping: Promise<void> | undefined;

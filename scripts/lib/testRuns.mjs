@@ -36,20 +36,20 @@ export const testRuns = {
     slowFiles: [
       // Data: guards, approvals, crashes, recoveries, and stored formats
       'test/unit/aggregator/changes/**',
-      'test/service/{writeAudit,ownersYear,twoPersonRule,killedApprovals,randomKills,testRestoreCrashPoints}.*',
-      'test/service/{replacedGuests,replicatedRequests,restore,rollback,testCopies,freeSpaceFlow,uploads}.*',
-      'test/service/{recoverGuests,recoveryAftermath,recoveryIdentities,recoveryLosses,reinstalledHost}.*',
-      'test/service/{consequences,drain,intentPath,refusedActions}.*',
+      'test/service/*/{writeAudit,ownersYear,twoPersonRule,killedApprovals,randomKills,testRestoreCrashPoints}.*',
+      'test/service/*/{replacedGuests,replicatedRequests,restore,rollback,testCopies,freeSpaceFlow,uploads}.*',
+      'test/service/*/{recoverGuests,recoveryAftermath,recoveryIdentities,recoveryLosses,reinstalledHost}.*',
+      'test/service/*/{consequences,drain,intentPath,refusedActions}.*',
       'test/store/{auditJournal,intentStore,restoredStore}.*',
       'test/released/{released,recovery,remedies,upkeep}.*',
       // Access
-      'test/service/{roles,limitedKeys,people,sessions,clusterTrust}.*',
+      'test/service/*/{roles,limitedKeys,people,sessions,clusterTrust}.*',
       'test/store/identity.*',
       // "OK"
       'test/unit/aggregator/{hardwareLoss,clusterFailure,lessInformation}.*',
       'test/unit/aggregator/alarms/{lifecycle,lostGuests,reusedVmid,startObstacles,partlyChecked,hiddenObjects}.*',
       'test/unit/aggregator/collect/{backups,placement,vmids}/**',
-      'test/service/confirmedStatus.*',
+      'test/service/*/confirmedStatus.*',
     ],
     omittedFiles: [],
     omittedComponents: [],

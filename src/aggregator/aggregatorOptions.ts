@@ -6,6 +6,8 @@ import type { EvidenceService } from './alarms/evidence/evidenceService.ts';
 import type { NotificationService } from './alarms/notifications/notificationService.ts';
 import type { SuppressionPublisher } from './alarms/silences/suppressionPublisher.ts';
 import type { IntentCluster } from './changes/facts/clusterAccess.ts';
+import type { PermissionCheck } from './changes/facts/intentActor.ts';
+import type { ReadIntentSettings } from './changes/facts/intentSettings.ts';
 import type { ConsoleService } from './changes/workflows/consoleProxy/consoleService.ts';
 import type { IntentService } from './changes/workflows/intentService.ts';
 import type { Requesters } from './changes/workflows/notices/requestNotices.ts';
@@ -18,6 +20,7 @@ import type { BootstrapSecret } from './identity/bootstrapSecret.ts';
 import type { PersonAccess } from './identity/revokePerson.ts';
 import type { ServerCertificate } from './identity/serverCertificate.ts';
 import type { Sessions } from './identity/sessions.ts';
+import type { BackendLog } from './plugin/backendLog.ts';
 import type { Plugin } from './plugin/plugin.ts';
 import type { FleetRoutesOptions } from './serve/routes/fleetRoutes.ts';
 import type { FindSyncService } from './serve/routes/netboxRoutes.ts';
@@ -53,14 +56,16 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
   readonly publicUrl?: () => string | null;
   /** Without it, the server uses plain HTTP. */
   readonly tls?: ServerCertificate | null;
-  /** The services that can make changes. `null` on a read-only aggregator. */
+  /** `null` on a read-only aggregator. */
   readonly writeServices: WriteServices | null;
-  /** Without it, there are no routes for rolling updates. The caller disposes of it. */
-  readonly rolling?: RollingService | null;
-  /** Returns the NetBox sync service. Omit it if NetBox cannot be configured. The caller disposes of the service. */
-  readonly netbox?: FindSyncService | null;
-  /** The backend for the NetBox plugin. Omit it if there is no store. */
-  readonly plugin?: Plugin | null;
+  /** Loads the code that changes Proxmox or NetBox, and returns a factory. Without it, those routes do not exist. */
+  readonly loadChanges?: () => Promise<() => ChangeServices>;
+  /** Whether a NetBox is configured, or the plugin can register one. */
+  readonly canSyncNetBox?: boolean;
+  /** Keeps the log that the NetBox plugin shows. Omit it if there is no store. */
+  readonly pluginLog?: BackendLog | undefined;
+  /** The origin whose requests may read that log without a key. Default: none. */
+  readonly publicLogOrigin?: string | null;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The maximum number of requests per client address in a sliding one-minute window. */
@@ -90,8 +95,26 @@ export interface WriteServices extends PersonAccess {
   readonly hasSingleUser: () => boolean;
   readonly requesters: Requesters;
   readonly storeHealth: StoreHealth;
-  readonly intent: IntentService;
-  readonly consoles: ConsoleService;
+  readonly hasAnyPermission: PermissionCheck;
+  readonly readSettings: ReadIntentSettings;
   /** Exists while there is no API key. `null` if the first key can only be created on the command line. */
   readonly bootstrapSecret: BootstrapSecret | null;
+}
+
+/** The services that change Proxmox or NetBox. */
+export interface ChangeServices {
+  /** `null` without a store. */
+  readonly proxmox: {
+    readonly intent: IntentService;
+    readonly consoles: ConsoleService;
+    readonly rolling: RollingService;
+  } | null;
+  /** The backend for the NetBox plugin. `null` without a store. */
+  readonly plugin: Plugin | null;
+  readonly currentSync: FindSyncService;
+  /** Continues the work that the store holds, and keeps checking for more. Never rejects. */
+  start(): Promise<void>;
+  stopNetBox(): Promise<void>;
+  /** Stops changing Proxmox. Call it after the HTTP server has closed. */
+  dispose(): Promise<void>;
 }

@@ -15,29 +15,26 @@ import {
 import { AcknowledgementCleaner } from './alarms/silences/acknowledgementCleaner.ts';
 import { SuppressionPublisher } from './alarms/silences/suppressionPublisher.ts';
 import { startRunRetention } from './changes/execution/runs/runRetention.ts';
-import { createActorLookup } from './changes/facts/actorLookup.ts';
 import type { IntentCluster } from './changes/facts/clusterAccess.ts';
 import { readClusterTime } from './changes/facts/clusterTime.ts';
 import { listNotices } from './changes/workflows/notices/listNotices.ts';
-import { createClusterLookup } from './changes/workflows/rolling/rollingClusters.ts';
-import { RollingService } from './changes/workflows/rolling/rollingService.ts';
 import type { BackupServers } from './collect/backupServers/backupServers.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import { type HistoryRecorderOptions, recordHistory } from './collect/history/historyRecorder.ts';
 import { createMemoryHistory } from './collect/history/memoryHistory.ts';
 import type { ClusterSet } from './config/clusterSet.ts';
 import type { ResolvedConfig } from './config/config.ts';
-import type { WriteServicesOptions } from './openWriteServices.ts';
-import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
 import { transientOutboxStore } from './store/records/outboxStore.ts';
 import type { Store } from './store/store.ts';
 import { isStoreFailure } from './store/storeFailure.ts';
 
-/** Starts the services that work without a request: alarms, history, rolling updates and notifications. */
+/** Starts the services that work without a request: alarms, history and notifications. */
 
-export interface BackgroundOptions
-  extends Pick<AggregatorOptions, 'fleetTimeoutMs'>,
-    Pick<WriteServicesOptions, 'taskPollIntervalMs'> {
+export interface BackgroundOptions extends Pick<AggregatorOptions, 'fleetTimeoutMs'> {
+  /** The interval for polling a Proxmox task. Default: 1,000. */
+  readonly taskPollIntervalMs?: number;
+  /** How long the status of a task may be unavailable. Default: two minutes. */
+  readonly taskTimeoutMs?: number;
   readonly random: () => number;
   /** Default: the receivers at the configured addresses. */
   readonly receivers?: Pick<NotificationServiceOptions, 'openChannel' | 'heartbeatReceiver'>;
@@ -143,40 +140,6 @@ export function startHistory({
   return { history, runRetention };
 }
 
-/** Returns the service for rolling updates, or `null` without a store. */
-export function createRollingService(
-  { config, writeServices, collector, clock, logger }: CoreServices,
-  alarms: AlarmEngine,
-  input: BackgroundOptions,
-): RollingService | null {
-  if (writeServices === null) return null;
-  const { intent, store, configuredKeys, provider } = writeServices;
-  return new RollingService({
-    intent,
-    store: store.rolling,
-    journal: store.audit,
-    findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
-    clusterOf: createClusterLookup({
-      intent,
-      kernels: store.kernels,
-      collector,
-      alarms,
-      clock,
-      readSnapshot: (key, node) =>
-        readPredictionSnapshot(
-          { collector, maxAgeMs: config.pollIntervalMs, waitMs: input.fleetTimeoutMs ?? 2_000 },
-          key,
-          [node],
-        ),
-    }),
-    owner: store.processId,
-    pollMs: Math.min(config.pollIntervalMs / 2, 2 * (input.taskPollIntervalMs ?? 1_000)),
-    collector,
-    clock,
-    logger,
-  });
-}
-
 /** Returns the service that delivers alarms and notices. Its channels open with its first update. */
 export function createNotificationService(
   { config, store, writeServices, collector, clock, logger }: CoreServices,
@@ -190,11 +153,12 @@ export function createNotificationService(
     polling: createFleetPolling(collector, alarms, clock, () => config.pollIntervalMs),
     findCounterparts: createCounterpartFinder(collector, backupServers),
     store: store?.outbox ?? transientOutboxStore,
+    changes: store?.changes,
     onStoreError: (error) => {
       if (isStoreFailure(error)) writeServices?.storeHealth.recordFailure(error);
     },
-    listNotices: async () =>
-      store === null ? [] : listNotices(store, clock.now(), writeServices?.requesters),
+    listNotices: async (expireIn) =>
+      store === null ? [] : listNotices(store, clock.now(), writeServices?.requesters, expireIn),
     clock,
     logger,
     random,

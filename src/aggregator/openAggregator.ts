@@ -3,17 +3,12 @@ import type { FleetRecords } from '../contract/model/fleet.ts';
 import type { ClusterReplication } from '../contract/model/storage/replicationJob.ts';
 import type { ServedStorage } from '../contract/model/storage/storageNeeds.ts';
 import type { GuestConditions } from '../domain/states/guestConditions.ts';
-import type { AggregatorOptions, WriteServices } from './aggregatorOptions.ts';
+import type { AggregatorOptions, ChangeServices, WriteServices } from './aggregatorOptions.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import { EvidenceService } from './alarms/evidence/evidenceService.ts';
 import type { NotificationService } from './alarms/notifications/notificationService.ts';
 import type { BackgroundOptions, CoreServices } from './backgroundServices.ts';
-import {
-  createNotificationService,
-  createRollingService,
-  startAlarms,
-  startHistory,
-} from './backgroundServices.ts';
+import { createNotificationService, startAlarms, startHistory } from './backgroundServices.ts';
 import { readOutageInputs } from './changes/checks/guards/nodes/readOutageInputs.ts';
 import { FleetMacReader, readClaimedMacs } from './changes/checks/restore/fleetMacs.ts';
 import { readNamedBackups } from './changes/checks/restore/namedBackups.ts';
@@ -38,9 +33,10 @@ import { StoredStateWatch } from './config/storedStateWatch.ts';
 import { type Aggregator, createAggregator } from './createAggregator.ts';
 import { combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { Sessions } from './identity/sessions.ts';
+import { loadForStoredWork } from './loadForStoredWork.ts';
 import { openBackupServices } from './openBackupServices.ts';
-import { openNetBoxServices } from './openNetBoxServices.ts';
 import { openWriteServices, type WriteServicesOptions } from './openWriteServices.ts';
+import { BackendLog } from './plugin/backendLog.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
 import { warmUpPrediction } from './serve/routes/warmUpPrediction.ts';
 import { createMemorySessionStore } from './store/accounts/sessionStore.ts';
@@ -63,6 +59,11 @@ export interface OpenAggregatorOptions
   readonly hostPolicyOf?: (config: ResolvedConfig) => HostPolicy;
   /** Default: clients that use the network. */
   readonly clients?: ClientFactory;
+  /**
+   * Whether the code for changes, NetBox, MCP and OpenAPI is loaded on first use. Default: only in a bundle, because
+   * the files of a checkout can change under a running process.
+   */
+  readonly loadsOnDemand?: boolean;
 }
 
 export interface OpenedAggregator {
@@ -73,8 +74,10 @@ export interface OpenedAggregator {
   readonly notifications: NotificationService;
   /** `null` without a store. */
   readonly writeServices: WriteServices | null;
+  /** The services that change Proxmox. `null` without a store, and until their first use. */
+  readonly changes: ChangeServices['proxmox'];
   /** Applies a changed configuration, as far as that is possible without a restart. */
-  reload(config: ResolvedConfig): Promise<ReloadResult>;
+  reload(config: ResolvedConfig, actor?: string): Promise<ReloadResult>;
   /** Resolves when all runs started by this process have ended. */
   waitForRuns(): Promise<void>;
   /** Waits for running work to stop, then closes everything. */
@@ -153,9 +156,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
   const writeServices =
-    store === null
-      ? null
-      : await openWriteServices(store, options, clusters, configuredKeys, () => enforceNodeSafety);
+    store === null ? null : await openWriteServices(store, options, configuredKeys, () => enforceNodeSafety);
   // Polling can start before the backup services are open.
   let provideFinder: (finder: LostGuestFinder) => void = () => undefined;
   const lostGuestFinder = new Promise<LostGuestFinder>((resolve) => {
@@ -172,7 +173,6 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     checkLosses: async (key, get) => (await lostGuestFinder).check(key, get),
     createSurveyor: (key) => new OwnerSurvey(() => lostGuestFinder.then(() => copySources.apiOf(key)), clock),
     thresholds: config.thresholds,
-    uploadedBytes: () => writeServices?.intent.uploads.totalBytes ?? 0,
     cpuTimeMs: () => {
       const { user, system } = process.cpuUsage();
       return (user + system) / 1_000;
@@ -194,15 +194,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     clock,
     logger,
   });
-  const netbox = await openNetBoxServices({ ...core, secrets });
-  const rolling = createRollingService(core, alarms, input);
-  // A paused run must raise its alarm before the first notification is evaluated.
-  await rolling?.continueRuns();
   const storedState = store && new StoredStateWatch({ store, clusters, alarms, logger });
-  await storedState?.refresh();
   const certificateWatch = new CertificateWatch(config.tls, alarms, clock);
   const notifications = createNotificationService(core, alarms, backups.sources.servers, input);
-  await notifications.update(config.notifications);
   const keys =
     writeServices === null ? configuredKeys : combineVerifiers(configuredKeys, writeServices.keyRing);
   const sessions = new Sessions({
@@ -214,9 +208,9 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     clock,
     logger,
   });
+  const log = new BackendLog(clock, secrets);
   const aggregator = createAggregator({
     ...options,
-    rolling,
     notifications,
     clock,
     collector,
@@ -226,8 +220,13 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       return cluster === undefined ? null : readOutageInputs(cluster, clock);
     },
     backupSources: backups.sources,
-    netbox: netbox.currentSync,
-    plugin: netbox.plugin,
+    async loadChanges() {
+      const { openChangeServices } = await import('./openChangeServices.ts');
+      return () => openChangeServices({ ...input, ...core, alarms, secrets, log });
+    },
+    canSyncNetBox: config.netbox !== null || (store !== null && config.pluginEncryptionKey !== null),
+    pluginLog: store === null ? undefined : log,
+    publicLogOrigin: config.publicLogOrigin,
     history,
     alarms,
     suppressions,
@@ -241,6 +240,13 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     rateLimitPerMinute: config.rateLimitPerMinute,
     maxAgeMs: config.pollIntervalMs,
   });
+  const { loadsOnDemand = !import.meta.url.endsWith('.ts') } = input;
+  // A paused run must raise its alarm before the first notification is evaluated.
+  if (!loadsOnDemand || config.netbox !== null) await aggregator.loadAll();
+  const storedWork =
+    store !== null && aggregator.changes === null ? await loadForStoredWork(aggregator, store, core) : null;
+  await storedState?.refresh();
+  await notifications.update(config.notifications);
   const applyHostPolicy = (next: ResolvedConfig): void => {
     publicUrl = next.publicUrl;
     if (input.hostPolicyOf !== undefined) aggregator.setHostPolicy(input.hostPolicyOf(next));
@@ -269,7 +275,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       thresholds: (next) => collector.setThresholds(next.thresholds),
       clusters: (next) => {
         const hasChanged = clusters.reconfigure(next.clusters, async () =>
-          writeServices?.intent.allSettled(),
+          aggregator.changes?.proxmox?.intent.allSettled(),
         );
         suppressions.setConfiguredClusters(next.clusters);
         // Not awaited, because a store that hangs must not delay the reload.
@@ -287,8 +293,6 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     },
   });
   const warmUp = warmUpPrediction(collector, clock);
-  writeServices?.intent.cleanup.start();
-  netbox.start();
   return {
     app: aggregator.app,
     collector,
@@ -296,8 +300,11 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     alarms,
     notifications,
     writeServices,
+    get changes() {
+      return aggregator.changes?.proxmox ?? null;
+    },
     reload,
-    waitForRuns: async () => writeServices?.intent.runs.allSettled(),
+    waitForRuns: async () => aggregator.changes?.proxmox?.intent.runs.allSettled(),
     async dispose() {
       warmUp.dispose();
       evidence.dispose();
@@ -305,14 +312,15 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       storeWatch?.dispose();
       storedState?.dispose();
       certificateWatch.dispose();
-      netbox.stop();
+      storedWork?.dispose();
+      const { changes } = aggregator;
+      const netboxStopped = changes?.stopNetBox();
       // Stop the cleaner first. Closing the channels clears their alarms, and it would then delete their
       // acknowledgements.
       cleaner?.dispose();
-      await Promise.all([notifications.dispose(), aggregator.dispose(), netbox.syncLocks.dispose()]);
+      await Promise.all([notifications.dispose(), aggregator.dispose(), netboxStopped]);
       sessions.dispose();
-      await rolling?.dispose();
-      await writeServices?.intent.dispose();
+      await changes?.dispose();
       writeServices?.keyRing.dispose();
       writeServices?.bootstrapSecret?.dispose();
       runRetention?.dispose();

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/logger.ts';
 import type { WriteServices } from './aggregatorOptions.ts';
+import type { IntentService } from './changes/workflows/intentService.ts';
 import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import type { ClusterSet } from './config/clusterSet.ts';
 import type { ResolvedConfig } from './config/config.ts';
@@ -11,7 +12,7 @@ import { NetBoxSyncService } from './netbox/netboxSyncService.ts';
 import { openNetBox } from './netbox/openNetBox.ts';
 import { syncAfterRuns } from './netbox/syncAfterRuns.ts';
 import { SyncLocks } from './netbox/write/syncLocks.ts';
-import { BackendLog } from './plugin/backendLog.ts';
+import type { BackendLog } from './plugin/backendLog.ts';
 import { Plugin } from './plugin/plugin.ts';
 import type { RegisteredNetBox } from './plugin/pluginNetBox.ts';
 import { RegisteredSyncService } from './plugin/registeredSyncService.ts';
@@ -21,6 +22,8 @@ export interface NetBoxServicesOptions {
   readonly clusters: ClusterSet;
   readonly collector: MutableFleetCollector;
   readonly writeServices: WriteServices | null;
+  readonly intent: IntentService | null;
+  readonly log: BackendLog;
   /** Credentials that NetBox sends are appended to this array. */
   readonly secrets: string[];
   readonly clock: Clock;
@@ -29,18 +32,17 @@ export interface NetBoxServicesOptions {
 
 export interface NetBoxServices {
   readonly plugin: Plugin | null;
-  readonly syncLocks: SyncLocks;
   /** Returns the sync of the configured NetBox, or of the one that the plugin has registered. */
-  readonly currentSync: (() => Promise<NetBoxSyncService | null>) | null;
-  start(): void;
-  /** Stops the plugin's backend and the syncs. The caller disposes of {@link syncLocks} afterward. */
-  stop(): void;
+  currentSync(): Promise<NetBoxSyncService | null>;
+  /** Opens the clusters that the plugin has registered, and starts following changes. Never rejects. */
+  start(): Promise<void>;
+  /** Stops the plugin's backend and the syncs. Resolves when their locks have been released. */
+  stop(): Promise<void>;
 }
 
 /** Assembles the NetBox sync and the backend of the NetBox plugin. */
-export async function openNetBoxServices(options: NetBoxServicesOptions): Promise<NetBoxServices> {
-  const { config, clusters, collector, writeServices, secrets, clock } = options;
-  const log = new BackendLog(clock, secrets);
+export function openNetBoxServices(options: NetBoxServicesOptions): NetBoxServices {
+  const { config, clusters, collector, writeServices, intent, log, secrets, clock } = options;
   const logger = log.capture(options.logger, 'netbox');
   const { netbox } = config;
   const syncLocks = new SyncLocks(writeServices?.store.leases ?? null, clock);
@@ -59,11 +61,11 @@ export async function openNetBoxServices(options: NetBoxServicesOptions): Promis
     });
   const configuredSync = netbox === null ? null : openSyncService({ config: netbox, error: null });
   const plugin =
-    writeServices === null
+    writeServices === null || intent === null
       ? null
       : new Plugin({
           store: writeServices.store,
-          intent: writeServices.intent,
+          intent,
           encryptionKey: config.pluginEncryptionKey,
           clusters,
           collector,
@@ -72,12 +74,10 @@ export async function openNetBoxServices(options: NetBoxServicesOptions): Promis
           clock,
           logger,
           log,
-          publicLogOrigin: config.publicLogOrigin,
           onSecret: (secret) => {
             if (!secrets.includes(secret)) secrets.push(secret);
           },
         });
-  await plugin?.start();
   const registeredSync =
     netbox === null && plugin !== null && config.pluginEncryptionKey !== null
       ? new RegisteredSyncService({
@@ -85,21 +85,21 @@ export async function openNetBoxServices(options: NetBoxServicesOptions): Promis
           open: openSyncService,
         })
       : null;
-  const isNetBoxSyncEnabled = configuredSync !== null || registeredSync !== null;
   const runSubscription =
-    configuredSync === null || writeServices === null
-      ? null
-      : syncAfterRuns(writeServices.intent, configuredSync, logger);
+    configuredSync === null || intent === null ? null : syncAfterRuns(intent, configuredSync, logger);
   return {
-    currentSync: isNetBoxSyncEnabled ? async () => registeredSync?.current() ?? configuredSync : null,
+    currentSync: async () => registeredSync?.current() ?? configuredSync,
     plugin,
-    syncLocks,
-    start: () => configuredSync?.start(),
+    async start() {
+      configuredSync?.start();
+      await plugin?.start();
+    },
     stop() {
       plugin?.dispose();
       runSubscription?.dispose();
       configuredSync?.dispose();
       registeredSync?.dispose();
+      return syncLocks.dispose();
     },
   };
 }

@@ -2,13 +2,10 @@ import path from 'node:path';
 import type { Logger } from '../base/logger.ts';
 import type { ApprovalsConfig } from '../contract/config/aggregatorConfig.ts';
 import type { AggregatorOptions, WriteServices } from './aggregatorOptions.ts';
-import { createActorLookup, createPermissionCheck } from './changes/facts/actorLookup.ts';
+import { createPermissionCheck } from './changes/facts/actorLookup.ts';
 import type { ReadIntentSettings } from './changes/facts/intentSettings.ts';
-import { decidePermission } from './changes/workflows/approvals/approvalRules.ts';
-import { ConsoleService } from './changes/workflows/consoleProxy/consoleService.ts';
-import { IntentService } from './changes/workflows/intentService.ts';
+import { decidePermission } from './changes/workflows/approvals/decidePermission.ts';
 import { wasSelfApprovalOn } from './changes/workflows/notices/selfApprovalNotices.ts';
-import type { ClusterSet } from './config/clusterSet.ts';
 import type { ResolvedConfig } from './config/config.ts';
 import type { ConfiguredKeys } from './identity/apiKeys.ts';
 import { BootstrapSecret } from './identity/bootstrapSecret.ts';
@@ -17,7 +14,6 @@ import { KeyRing } from './identity/keyRing.ts';
 import { hasSingleUser, wasOnlyUser } from './identity/singleUser.ts';
 import type { Store } from './store/store.ts';
 import { StoreHealth } from './store/storeHealth.ts';
-import { isStoreUnreachable } from './store/storeUnreachableError.ts';
 
 export interface WriteServicesOptions extends Pick<AggregatorOptions, 'allowedHosts'> {
   readonly config: ResolvedConfig;
@@ -27,47 +23,20 @@ export interface WriteServicesOptions extends Pick<AggregatorOptions, 'allowedHo
    * store's folder is used instead. Default: the temporary folder, which may be private to the service.
    */
   readonly stateFolder?: string | undefined;
-  /** The interval for polling a Proxmox task. Default: 1,000. */
-  readonly taskPollIntervalMs?: number;
-  /** How long the status of a task may be unavailable. Default: two minutes. */
-  readonly taskTimeoutMs?: number;
 }
 
-/** Assembles the services that need a store: stored keys, single sign-on, changes and consoles. */
+/** Assembles the services that need a store: stored keys, single sign-on and the write settings. */
 export async function openWriteServices(
   store: Store,
-  { config, logger, taskPollIntervalMs, taskTimeoutMs, allowedHosts, stateFolder }: WriteServicesOptions,
-  clusters: ClusterSet,
+  { config, logger, allowedHosts, stateFolder }: WriteServicesOptions,
   configuredKeys: ConfiguredKeys,
   enforcesNodeSafety: () => boolean,
 ): Promise<WriteServices> {
   const { clock } = store;
-  const keyRing = new KeyRing({ keys: store.keys, clock, logger });
+  const keyRing = new KeyRing({ keys: store.keys, changes: store.changes, clock, logger });
   await keyRing.start();
   const provider = new IdentityProvider(config.oidc, store.people);
   const hasAnyPermission = createPermissionCheck(configuredKeys, store.keys, provider, clock);
-  const intent = new IntentService({
-    clusters: clusters.intentClusters,
-    store,
-    journal: store.audit,
-    settings: readIntentSettings(store, config.approvals, enforcesNodeSafety),
-    hasAnyPermission,
-    clock,
-    findActorByKey: createActorLookup(configuredKeys, store.keys, provider, clock),
-    syncClock: () => clock.sync(),
-    logger,
-    owner: store.processId,
-    isStoreUnavailable: isStoreUnreachable,
-    ...(taskPollIntervalMs === undefined ? {} : { taskPollMs: taskPollIntervalMs }),
-    ...(taskTimeoutMs === undefined ? {} : { taskTimeoutMs }),
-  });
-  const consoles = new ConsoleService({
-    intent,
-    getConsoleApi: (key) => clusters.readers.find((reader) => reader.key === key)?.endpoints,
-    journal: store.audit,
-    clock,
-    logger,
-  });
   // On a network listener, the first caller could gain control of the server, so only the command line can create the
   // first key in that case.
   const allowsBootstrap = !configuredKeys.isConfigured && !keyRing.isConfigured && allowedHosts !== null;
@@ -96,8 +65,8 @@ export async function openWriteServices(
     keyRing,
     configuredKeys,
     provider,
-    intent,
-    consoles,
+    hasAnyPermission,
+    readSettings: readIntentSettings(store, config.approvals, enforcesNodeSafety),
     bootstrapSecret,
   };
 }

@@ -12,20 +12,17 @@ import { StorageForecastReader } from './collect/details/storageForecasts.ts';
 import { UpdateStatusReader } from './collect/updates/updateStatusReader.ts';
 import { registerClusterRoutes } from './serve/compat/clusterRoutes.ts';
 import { registerHaRoutes } from './serve/compat/haRoutes.ts';
-import { registerMcpRoutes } from './serve/mcp/mcpRoutes.ts';
 import type { RouteRegistrar } from './serve/routeRegistrar.ts';
 import { registerAlarmRoutes } from './serve/routes/alarmRoutes.ts';
 import { registerAttentionRoutes } from './serve/routes/attentionRoutes.ts';
 import { registerBackupRoutes } from './serve/routes/backupRoutes.ts';
 import { registerDetailRoutes } from './serve/routes/detailRoutes.ts';
-import { registerFleetRoutes } from './serve/routes/fleetRoutes.ts';
+import { type FleetRoutesOptions, registerFleetRoutes } from './serve/routes/fleetRoutes.ts';
 import { registerHistoryRoutes } from './serve/routes/historyRoutes.ts';
 import { registerMetricsRoutes } from './serve/routes/metricsRoutes.ts';
-import { registerNodeMaintenanceRoutes } from './serve/routes/nodeMaintenanceRoutes.ts';
 import { registerNotificationRoutes } from './serve/routes/notificationRoutes.ts';
 import { registerQueryRoutes } from './serve/routes/queryRoutes.ts';
-import { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
-import { registerRootCommandRoutes } from './serve/routes/rootCommandRoutes.ts';
+import type { readPredictionSnapshot } from './serve/routes/readPredictionSnapshot.ts';
 import { createTaskActorLookup } from './serve/routes/taskActors.ts';
 import type { FleetViews } from './serve/stream/fleetViews.ts';
 import { createInMemoryKernelObservationStore } from './store/records/pinnedKernel.ts';
@@ -42,6 +39,7 @@ export function registerReadRoutes(
   registrar: RouteRegistrar,
   options: AggregatorOptions,
   views: FleetViews,
+  loadIntent: FleetRoutesOptions['loadIntent'],
 ): FleetReaders {
   const { collector, alarms, notifications, writeServices, clock, logger } = options;
   const storeHealth = writeServices?.storeHealth ?? null;
@@ -54,16 +52,9 @@ export function registerReadRoutes(
   };
   registerHaRoutes(registrar);
   registerClusterRoutes(registrar);
-  registerRootCommandRoutes(
-    registrar,
-    options.intentClusters ?? [],
-    writeServices?.intent,
-    clock,
-    options.alarms?.attempts,
-  );
   const addTaskActors = createTaskActorLookup(writeServices?.store.taskActors ?? null, clock);
   registerFleetRoutes(registrar, {
-    intent: writeServices?.intent,
+    loadIntent,
     addTaskActors,
     readOutageInputs: options.readOutageInputs,
     alarms,
@@ -78,7 +69,6 @@ export function registerReadRoutes(
   const kernels = writeServices?.store.kernels ?? createInMemoryKernelObservationStore();
   const updates = new UpdateStatusReader({ collector, kernels, clock, logger });
   const disposables = new DisposableStore();
-  const readSnapshot = (key: string, node: string) => readPredictionSnapshot(snapshotSource, key, [node]);
   if (alarms !== undefined) {
     const reader = new AdvisoryEvidenceReader({
       backups,
@@ -125,15 +115,6 @@ export function registerReadRoutes(
       advisories,
       readBackups: (keys) => backups.read(keys, {}),
     });
-    registerNodeMaintenanceRoutes(registrar, {
-      alarms,
-      clock,
-      clusters: options.intentClusters ?? [],
-      intent: writeServices?.intent ?? null,
-      readOutageInputs: options.readOutageInputs,
-      readSnapshot,
-    });
-    registerMcpRoutes(registrar);
   }
   registerDetailRoutes(registrar, {
     backups,

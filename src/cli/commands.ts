@@ -1,6 +1,4 @@
 import { reconnectMessages } from '../contract/config/reconnectMessages.ts';
-import { runBackupCommand } from './backupCommand.ts';
-import { runCheckCommand } from './check/checkCommand.ts';
 import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import {
@@ -10,25 +8,12 @@ import {
   testNotificationMessages,
   writesMessages,
 } from './cliMessages.ts';
-import { addBackupServer, addChannel, addCluster } from './init/addCommands.ts';
-import { initialize } from './init/initCommand.ts';
 import { initMessages } from './init/initMessages.ts';
-import { reconnect } from './init/reconnectCommand.ts';
-import { setupCommand } from './init/setupCommand.ts';
-import { runKeysCommand } from './keysCommand.ts';
-import { runPeopleCommand } from './peopleCommand.ts';
-import { runRecordCommand } from './record/recordCommand.ts';
+import type { setupCommand } from './init/setupCommand.ts';
 import { recordMessages } from './record/recordMessages.ts';
-import { runRenewCertificateCommand } from './renewCertificateCommand.ts';
 import { rollingCliMessages } from './rolling/rollingCliMessages.ts';
-import { runRollingUpdateCommand } from './rolling/rollingCommand.ts';
 import { serviceMessages } from './service/serviceMessages.ts';
-import { runWaitCommand } from './service/waitCommand.ts';
-import { runStatusCommand } from './status/statusCommand.ts';
 import { statusMessages } from './status/statusMessages.ts';
-import { runSyncCommand } from './syncCommand.ts';
-import { runTestNotificationCommand } from './testNotificationCommand.ts';
-import { runWritesCommand } from './writesCommand.ts';
 
 /**
  * Registers the aggregator's subcommands.
@@ -43,26 +28,131 @@ export interface Subcommand {
   run(args: readonly string[]): Promise<number>;
 }
 
-/** The commands of `proxbox-aggregator` by name, in the order of its help. */
+type SetupArguments = Parameters<typeof setupCommand>;
+
+function setup(name: SetupArguments[0], load: () => Promise<SetupArguments[1]>): Subcommand['run'] {
+  return async (args) => (await import('./init/setupCommand.ts')).setupCommand(name, await load())(args);
+}
+
+/** The commands of `proxbox-aggregator` by name, in the order of its help. The server loads none of their code. */
 export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
-  ['init', { summary: initMessages.summary, run: setupCommand('init', initialize) }],
-  ['add-cluster', { summary: initMessages.addClusterSummary, run: setupCommand('add-cluster', addCluster) }],
-  ['add-channel', { summary: initMessages.addChannelSummary, run: setupCommand('add-channel', addChannel) }],
+  [
+    'init',
+    {
+      summary: initMessages.summary,
+      run: setup('init', async () => (await import('./init/initCommand.ts')).initialize),
+    },
+  ],
+  [
+    'add-cluster',
+    {
+      summary: initMessages.addClusterSummary,
+      run: setup('add-cluster', async () => (await import('./init/addCommands.ts')).addCluster),
+    },
+  ],
+  [
+    'add-channel',
+    {
+      summary: initMessages.addChannelSummary,
+      run: setup('add-channel', async () => (await import('./init/addCommands.ts')).addChannel),
+    },
+  ],
   [
     'add-backup-server',
-    { summary: initMessages.addBackupServerSummary, run: setupCommand('add-backup-server', addBackupServer) },
+    {
+      summary: initMessages.addBackupServerSummary,
+      run: setup('add-backup-server', async () => (await import('./init/addCommands.ts')).addBackupServer),
+    },
   ],
-  ['reconnect', { summary: reconnectMessages.summary, run: setupCommand('reconnect', reconnect) }],
-  ['wait', { summary: serviceMessages.summary, run: runWaitCommand }],
-  ['check', { summary: checkMessages.summary, run: runCheckCommand }],
-  ['status', { summary: statusMessages.summary, run: runStatusCommand }],
-  ['keys', { summary: cliHelpMessages.keysSummary, run: runKeysCommand }],
-  ['people', { summary: peopleMessages.summary, run: runPeopleCommand }],
-  ['writes', { summary: writesMessages.summary, run: runWritesCommand }],
-  ['rolling-update', { summary: rollingCliMessages.summary, run: runRollingUpdateCommand }],
-  ['backup', { summary: backupMessages.summary, run: runBackupCommand }],
-  ['renew-certificate', { summary: renewMessages.summary, run: runRenewCertificateCommand }],
-  ['sync', { summary: cliHelpMessages.syncSummary, run: runSyncCommand }],
-  ['test-notification', { summary: testNotificationMessages.summary, run: runTestNotificationCommand }],
-  ['record', { summary: recordMessages.summary, run: runRecordCommand }],
+  [
+    'reconnect',
+    {
+      summary: reconnectMessages.summary,
+      run: setup('reconnect', async () => (await import('./init/reconnectCommand.ts')).reconnect),
+    },
+  ],
+  [
+    'wait',
+    {
+      summary: serviceMessages.summary,
+      run: async (args) => (await import('./service/waitCommand.ts')).runWaitCommand(args),
+    },
+  ],
+  [
+    'check',
+    {
+      summary: checkMessages.summary,
+      run: async (args) => (await import('./check/checkCommand.ts')).runCheckCommand(args),
+    },
+  ],
+  [
+    'status',
+    {
+      summary: statusMessages.summary,
+      run: async (args) => (await import('./status/statusCommand.ts')).runStatusCommand(args),
+    },
+  ],
+  [
+    'keys',
+    {
+      summary: cliHelpMessages.keysSummary,
+      run: async (args) => (await import('./keysCommand.ts')).runKeysCommand(args),
+    },
+  ],
+  [
+    'people',
+    {
+      summary: peopleMessages.summary,
+      run: async (args) => (await import('./peopleCommand.ts')).runPeopleCommand(args),
+    },
+  ],
+  [
+    'writes',
+    {
+      summary: writesMessages.summary,
+      run: async (args) => (await import('./writesCommand.ts')).runWritesCommand(args),
+    },
+  ],
+  [
+    'rolling-update',
+    {
+      summary: rollingCliMessages.summary,
+      run: async (args) => (await import('./rolling/rollingCommand.ts')).runRollingUpdateCommand(args),
+    },
+  ],
+  [
+    'backup',
+    {
+      summary: backupMessages.summary,
+      run: async (args) => (await import('./backupCommand.ts')).runBackupCommand(args),
+    },
+  ],
+  [
+    'renew-certificate',
+    {
+      summary: renewMessages.summary,
+      run: async (args) => (await import('./renewCertificateCommand.ts')).runRenewCertificateCommand(args),
+    },
+  ],
+  [
+    'sync',
+    {
+      summary: cliHelpMessages.syncSummary,
+      run: async (args) => (await import('./syncCommand.ts')).runSyncCommand(args),
+    },
+  ],
+  [
+    'test-notification',
+    {
+      summary: testNotificationMessages.summary,
+      run: async (args) => (await import('./testNotificationCommand.ts')).runTestNotificationCommand(args),
+    },
+  ],
+  [
+    'record',
+    {
+      summary: recordMessages.summary,
+      run: async (args) => (await import('./record/recordCommand.ts')).runRecordCommand(args),
+    },
+  ],
 ]);

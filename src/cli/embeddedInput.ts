@@ -19,13 +19,40 @@ const embeddedInputSchema = z.strictObject({
   isDemo: z.boolean().default(false),
   /** The parent's proxy settings, which can contain a password. */
   proxy: z.strictObject({ HTTPS_PROXY: z.string(), NO_PROXY: z.string() }).optional(),
+  /** Makes the aggregator serve all windows that have this key at a local socket, instead of its parent at a port. */
+  sharing: z.strictObject({ address: z.string(), key: z.string().min(32), version: z.string() }).optional(),
 });
+
+/** The rate limit applies to each key, and all windows use the same one. */
+const maxSharingWindows = 50;
+
+/** How the windows of an editor share an embedded aggregator. */
+export interface Sharing {
+  readonly address: string;
+  readonly key: string;
+  /** The version of the extension that started the process. */
+  readonly version: string;
+  /** The key that every window gets. It lasts as long as the process, so that a run outlives its window. */
+  readonly apiKey: string;
+  /**
+   * Resolves the configuration of a window.
+   *
+   * @throws ConfigError
+   */
+  resolve(config: unknown): ResolvedConfig;
+}
+
+export interface EmbeddedInput {
+  readonly config: ResolvedConfig;
+  readonly isDemo: boolean;
+  readonly sharing: Sharing | undefined;
+}
 
 /**
  * Reads the configuration of an embedded aggregator. The parent sends credentials on standard input, because other
  * processes can see arguments and environment variables.
  */
-export async function readEmbeddedConfig(): Promise<ResolvedConfig & { readonly isDemo: boolean }> {
+export async function readEmbeddedInput(): Promise<EmbeddedInput> {
   let value: unknown;
   try {
     value = JSON.parse(await firstInputLine());
@@ -38,16 +65,21 @@ export async function readEmbeddedConfig(): Promise<ResolvedConfig & { readonly 
   if (!input.success) {
     throw new CommandError(cliMessages.inputInvalid());
   }
-  const config = resolveConfig(parseConfig(input.data.config), process.env);
-  const { apiKey, actor, permissions, proxy, isDemo } = input.data;
+  const { apiKey, actor, permissions, proxy, isDemo, sharing } = input.data;
+  const resolve = (value: unknown): ResolvedConfig => {
+    const config = resolveConfig(parseConfig(value), process.env);
+    const parentKey = { key: apiKey, label: 'parent process', actor, permissions };
+    // Each process has its own keys for the same users, whose approvals must hold in all of them.
+    const apiKeys = [...config.apiKeys, parentKey].map((key) => ({
+      ...key,
+      fingerprint: editorKeyFingerprint(key.actor),
+    }));
+    const rateLimitPerMinute = config.rateLimitPerMinute * (sharing === undefined ? 1 : maxSharingWindows);
+    return { ...config, apiKeys, rateLimitPerMinute };
+  };
+  const config = resolve(input.data.config);
   if (proxy !== undefined) Object.assign(process.env, proxy, { https_proxy: '', no_proxy: '' });
-  const parentKey = { key: apiKey, label: 'parent process', actor, permissions };
-  // Each window generates its own keys for the same users, whose approvals must hold in all windows.
-  const apiKeys = [...config.apiKeys, parentKey].map((key) => ({
-    ...key,
-    fingerprint: editorKeyFingerprint(key.actor),
-  }));
-  return { ...config, apiKeys, isDemo };
+  return { config, isDemo, sharing: sharing && { ...sharing, apiKey, resolve } };
 }
 
 function firstInputLine(): Promise<string> {

@@ -14,16 +14,18 @@ import { CommandError, codeOf, UsageError } from './commandLine.ts';
 import { loadConfig, readConfigFile } from './configFile.ts';
 import { defaultHost, defaultPort } from './defaultListener.ts';
 import { describeError } from './describeError.ts';
-import { readEmbeddedConfig } from './embeddedInput.ts';
+import { readEmbeddedInput, type Sharing } from './embeddedInput.ts';
 import { endProcess } from './endProcess.ts';
 import { readServeArguments, type ServeOptions } from './serveArguments.ts';
 import { writeServiceAddress } from './service/serviceAddress.ts';
+import { SharedAggregatorHost } from './sharedAggregatorHost.ts';
 import { createCliLogger } from './withStore.ts';
 
 /** The default command, which starts the server. */
 
 interface StartOptions {
   readonly isDemo?: boolean;
+  readonly sharing?: Sharing | undefined;
   readonly config: ResolvedConfig;
   /** Reads the configuration again. `null` if it did not come from a file. */
   readonly readConfig: (() => ResolvedConfig) | null;
@@ -81,10 +83,8 @@ function withHostNames(config: AggregatorConfig, flags: ServeOptions): Aggregato
 async function optionsFromStdin(flags: ServeOptions): Promise<StartOptions> {
   if (flags.config !== undefined || flags.port !== undefined || flags.host !== undefined)
     throw new UsageError(cliMessages.embeddedConflict());
-  const { isDemo, ...config } = await readEmbeddedConfig();
   return {
-    config,
-    isDemo,
+    ...(await readEmbeddedInput()),
     readConfig: null,
     host: '127.0.0.1',
     port: 0,
@@ -107,16 +107,19 @@ function readLogLevel(flags: ServeOptions): LogLevel {
 }
 
 async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<void> {
-  // By default, a large heap doubles before the next garbage collection.
-  setFlagsFromString('--heap-growing-percent=15');
+  // By default, a heap doubles before the next full garbage collection. Slower growth saves memory and costs CPU
+  // time, which pays off only for the heap of a very large fleet.
+  const growthPercent = Math.min(50, Math.max(15, Math.round(1_500 / startOptions.config.clusters.length)));
+  setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
   // Some Proxmox rows are long-lived, so V8 would allocate all of them in the old generation and then need a full
   // garbage collection every few seconds.
   setFlagsFromString('--no-allocation-site-pretenuring');
   // Optimizing undici's HTTP parser, which is WebAssembly, is expensive, and the parser reads little but headers.
   setFlagsFromString('--no-wasm-tier-up --no-wasm-dynamic-tiering');
-  const { config, readConfig } = startOptions;
+  const { config, readConfig, sharing } = startOptions;
   const secrets = secretsOf(config);
-  const logger = createCliLogger(secrets, startOptions.logLevel);
+  let host: SharedAggregatorHost | undefined;
+  const logger = createCliLogger(secrets, startOptions.logLevel, (line) => host?.log(line) === true);
   exitOnUncaughtErrors(logger);
   const isLoopback = isLoopbackHost(startOptions.host);
   const hostPolicyOf = ({ publicUrl, allowedHosts }: ResolvedConfig): HostPolicy =>
@@ -144,6 +147,7 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
     if (isStopping) return;
     isStopping = true;
     logger.info('stopping', { reason });
+    host?.close();
     setTimeout(() => process.exit(1), shutdownTimeoutMs).unref();
     void aggregator.dispose().then(
       () => endProcess(0),
@@ -152,17 +156,28 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
   };
   process.on('SIGINT', () => stop('SIGINT'));
   process.on('SIGTERM', () => stop('SIGTERM'));
+  if (sharing !== undefined) {
+    host = new SharedAggregatorHost({
+      aggregator,
+      sharing,
+      clock: systemClock,
+      logger,
+      activeRunsTimeoutMs,
+      stop,
+    });
+    await host.listen();
+    logger.info('ready', { pid: process.pid, clusters: config.clusters.map(({ name }) => name) });
+    process.stdout.write(`${JSON.stringify({ ready: true })}\n`);
+    onInputClosed(() => host?.releaseStarter());
+    return;
+  }
   if (isEmbedded) {
-    let isOrphaned = false;
     // Closing or reloading the editor window does not cancel the runs that it started.
-    const finish = (): void => {
-      if (isOrphaned) return;
-      isOrphaned = true;
+    const isClosed = onInputClosed(() => {
       setTimeout(() => stop('active runs did not finish in time'), activeRunsTimeoutMs).unref();
       void aggregator.waitForRuns().then(() => stop('standard input closed'));
-    };
-    for (const event of ['end', 'close', 'error']) process.stdin.on(event, finish);
-    if (process.stdin.readableEnded || process.stdin.destroyed) return finish();
+    });
+    if (isClosed) return;
   }
 
   try {
@@ -188,6 +203,16 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
   logger.info('ready', { url, clusters: config.clusters.map(({ name }) => name) });
   if (!isEmbedded) writeServiceAddress(url, config, logger);
   process.stdout.write(`${JSON.stringify({ ready: true, url })}\n`);
+}
+
+/** Calls the listener once, when standard input has closed. Returns whether it is closed already. */
+function onInputClosed(listener: () => void): boolean {
+  const isClosed = process.stdin.readableEnded || process.stdin.destroyed;
+  void new Promise<unknown>((resolve) => {
+    for (const event of ['end', 'close', 'error']) process.stdin.on(event, resolve);
+    if (isClosed) resolve(null);
+  }).then(listener);
+  return isClosed;
 }
 
 function isLoopbackHost(host: string): boolean {

@@ -12,13 +12,21 @@ import { CommandError } from './commandLine.ts';
 
 /** Helpers for the CLI commands that open the store directly. */
 
-/** Creates a logger for standard error that redacts the secrets. The array may grow. */
-export function createCliLogger(secrets: readonly string[], minLevel: LogLevel): Logger {
+/**
+ * Creates a logger for standard error that redacts the secrets. The array may grow.
+ *
+ * @param divert returns whether it has written a line elsewhere.
+ */
+export function createCliLogger(
+  secrets: readonly string[],
+  minLevel: LogLevel,
+  divert?: (line: string) => boolean,
+): Logger {
   return createJsonLogger({
     clock: systemClock,
     minLevel,
     secrets,
-    writeLine: (line) => process.stderr.write(`${line}\n`),
+    writeLine: (line) => divert?.(line) || process.stderr.write(`${line}\n`),
   });
 }
 

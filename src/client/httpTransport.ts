@@ -26,6 +26,8 @@ export { mayNeedProxy } from '../http/proxySettings.ts';
 export interface HttpTransportOptions {
   /** `http://host:port` or `https://host:port`. */
   readonly baseUrl: string;
+  /** A local socket or named pipe to connect to instead of the URL's port. */
+  readonly socketPath?: string | undefined;
   /** Called for every request, so that a changed key takes effect immediately. */
   readonly apiKey: () => Promise<string>;
   readonly tls: {
@@ -52,6 +54,7 @@ const streamOpenTimeoutMs = 10_000;
 export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   const http = new HttpConnection({
     origin: options.baseUrl,
+    socketPath: options.socketPath,
     trust: toTlsTrust(options.tls),
     proxy: options.proxy,
     maxSockets: 6,
@@ -63,7 +66,8 @@ export function createHttpTransport(options: HttpTransportOptions): HttpClient {
   /** A reset on plain HTTP can mean that the port expects TLS. This probes it once, without sending the key. */
   const diagnose = async (error: unknown): Promise<ClientError> => {
     const failure = toFleetError(error);
-    if (secure || failure.code !== 'connectionReset') return new ClientError(failure);
+    if (secure || options.socketPath !== undefined || failure.code !== 'connectionReset')
+      return new ClientError(failure);
     return new ClientError(
       (await supportsTls(options.baseUrl))
         ? { ...failure, code: 'plainToTlsPort', message: httpMessages.httpsExpected() }

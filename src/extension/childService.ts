@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Disposable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/logger.ts';
+import { memorySettings } from '../base/memorySettings.ts';
 import { ChildErrors } from './childErrors.ts';
 import { childServiceMessages } from './childServiceMessages.ts';
 
@@ -25,24 +26,26 @@ export interface ChildServiceOptions {
   /** Short name for logs and errors. */
   readonly label: string;
   readonly readyTimeoutMs: number;
-  /** Time to wait for the process to exit after its input is closed, before killing it. Default: 2 seconds. */
-  readonly shutdownGraceMs?: number;
-  /** Set for a process that decides for itself when to exit, such as after finishing its runs. */
+  /** Whether to apply the memory settings of a long-running aggregator. */
+  readonly savesMemory?: boolean;
+  /** Set for a process that other windows use too, and that decides for itself when to exit. It is never killed. */
   readonly outlivesParent?: boolean;
   /** Closes the input of a process whose ready line is its result, so that it finishes early. */
   readonly finishSignal?: AbortSignal;
 }
 
-const defaultShutdownGraceMs = 2_000;
+/** Time to wait for a process to exit after its input is closed, before killing it. */
+const shutdownGraceMs = 2_000;
 
 /**
  * Starts a child process with VS Code's Node.js runtime and waits for its ready line. The child exits when its
  * standard input closes, which also happens if the window is killed.
  */
 export async function startChildService(options: ChildServiceOptions): Promise<ChildService> {
-  const child = spawn(process.execPath, [options.script, ...options.args], {
+  const memory = options.savesMemory === true ? memorySettings : { nodeOptions: [], environment: {} };
+  const child = spawn(process.execPath, [...memory.nodeOptions, options.script, ...options.args], {
     stdio: ['pipe', 'pipe', 'pipe'],
-    env: childEnvironment(),
+    env: { ...memory.environment, ...childEnvironment() },
     windowsHide: true,
     // Detach only on Windows, which would otherwise kill the child with its parent. Elsewhere, the child stays attached
     // so that Ctrl+C reaches it.
@@ -66,9 +69,15 @@ export async function startChildService(options: ChildServiceOptions): Promise<C
   options.finishSignal?.addEventListener('abort', () => child.stdin.end());
   try {
     const ready = await waitForReadyLine(child, errors, options);
-    return { ready, exited, dispose: () => stopChild(child, options) };
+    return {
+      ready,
+      exited,
+      dispose: () => (options.outlivesParent === true ? child.stdin.end() : stopChild(child)),
+    };
   } catch (error) {
-    stopChild(child, options);
+    // A slow start may be a migration of the store, which should not have to begin again.
+    if (options.outlivesParent === true) child.stdin.end();
+    else stopChild(child);
     throw error;
   }
 }
@@ -108,10 +117,7 @@ function waitForReadyLine(
   });
 }
 
-function stopChild(
-  child: ChildProcess,
-  { shutdownGraceMs = defaultShutdownGraceMs }: ChildServiceOptions,
-): void {
+function stopChild(child: ChildProcess): void {
   if (child.exitCode !== null || child.signalCode !== null) return;
   child.stdin?.end();
   const killTimer = setTimeout(() => child.kill('SIGKILL'), shutdownGraceMs);

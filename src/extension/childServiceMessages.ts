@@ -9,5 +9,4 @@ export const childServiceMessages = defineMessages('childService', {
   exited: 'The {name} process exited during startup.',
   noOutput: 'The {name} process has no standard output.',
   unexpectedOutput: 'The {name} process wrote unexpected output during startup.',
-  folderNotPrivate: '{folder} must be a folder that only you can access. Remove it and try again.',
 });

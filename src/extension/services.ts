@@ -16,7 +16,14 @@ import { createOutputLogger } from './logging/outputLogger.ts';
 import { buildNetBoxConfig, onDidChangeNetBox } from './netbox/netboxConnection.ts';
 import { createNotificationQueue } from './notifications/showNotification.ts';
 import { proxySetting, proxySettingNames } from './settings/proxySetting.ts';
-import { getLocalSetting, getMachineSetting, getUserSetting } from './settings/userSettings.ts';
+import {
+  getLocalSetting,
+  getMachineSetting,
+  getSharedSetting,
+  getUserSetting,
+  isGuardEnabled,
+} from './settings/userSettings.ts';
+import { PopUpClaims } from './sharing/popUpClaims.ts';
 import { BoundSecrets } from './storage/boundSecrets.ts';
 import { ConnectionSecrets, type UnboundSecrets } from './storage/connectionSecrets.ts';
 import { LostSecrets } from './storage/lostSecrets.ts';
@@ -44,6 +51,8 @@ export interface Services extends Disposable {
   readonly model: FleetModel;
   readonly tree: FleetTree;
   readonly notifications: NotificationQueue;
+  /** Selects the one window that shows the pop-up of an event. */
+  readonly popUps: PopUpClaims;
   readonly extensionId: string;
   /** Fires after the tree's filter changes. */
   readonly onDidChangeFilter: Emitter<void>;
@@ -55,10 +64,12 @@ export function createServices(context: vscode.ExtensionContext): Services {
   const channel = disposables.add(vscode.window.createOutputChannel('Proxbox', { log: true }));
   const knownSecrets = new KnownSecrets();
   const logger = createOutputLogger(channel, knownSecrets);
+  const writeGuard =
+    vscode.env.uiKind === vscode.UIKind.Web ? new SecretWriteGuard(context.globalStorageUri.fsPath) : null;
   const secrets = new ConnectionSecrets(
     context.secrets,
     knownSecrets,
-    vscode.env.uiKind === vscode.UIKind.Web ? new SecretWriteGuard(context.globalStorageUri.fsPath) : null,
+    writeGuard,
     new LostSecrets(context.globalState, reportLostSecret),
   );
   const credentials = disposables.add(
@@ -96,9 +107,10 @@ export function createServices(context: vscode.ExtensionContext): Services {
             ...openOptions,
             secrets: credentials,
             onRemovedElsewhere,
-            hasStrictGuards: () => getUserSetting('guards.strict') === true,
-            locations: () => backend.locationSettings(getUserSetting),
-            thresholds: () => backend.thresholdSettings(getUserSetting),
+            hasOutdatedSecrets: () => writeGuard?.isOutdated === true,
+            hasStrictGuards: () => isGuardEnabled('guards.strict'),
+            locations: () => backend.locationSettings(getSharedSetting),
+            thresholds: () => backend.thresholdSettings(getSharedSetting),
           }),
       };
     }),
@@ -107,7 +119,11 @@ export function createServices(context: vscode.ExtensionContext): Services {
   disposables.add(toDisposable(() => netboxChanges.dispose()));
   disposables.add(
     vscode.workspace.onDidChangeConfiguration((event) => {
-      if (['thresholds', 'locations', 'guards'].some((name) => event.affectsConfiguration(`proxbox.${name}`)))
+      if (
+        ['thresholds', 'locations', 'guards', 'timeline.retentionDays'].some((name) =>
+          event.affectsConfiguration(`proxbox.${name}`),
+        )
+      )
         void registry.restartEmbedded();
       if (proxySettingNames.some((name) => event.affectsConfiguration(`http.${name}`)))
         registry.reconnectAll();
@@ -116,6 +132,16 @@ export function createServices(context: vscode.ExtensionContext): Services {
   const model = disposables.add(new FleetModel(systemClock));
   const tree = disposables.add(createFleetTree(model, systemClock));
   const onDidChangeFilter = disposables.add(new Emitter<void>());
+  const popUps = disposables.add(
+    new PopUpClaims({ userFolder: openOptions.userFolder, clock: systemClock, logger }),
+  );
+  let wasFocused = false;
+  const trackFocus = ({ focused }: vscode.WindowState): void => {
+    if (focused && !wasFocused) popUps.recordFocus();
+    wasFocused = focused;
+  };
+  trackFocus(vscode.window.state);
+  disposables.add(vscode.window.onDidChangeWindowState(trackFocus));
   return {
     extensionUri: context.extensionUri,
     windowState: context.workspaceState,
@@ -130,7 +156,8 @@ export function createServices(context: vscode.ExtensionContext): Services {
     model,
     tree,
     onDidChangeFilter,
-    notifications: disposables.add(createNotificationQueue(logger)),
+    notifications: disposables.add(createNotificationQueue(popUps, logger)),
+    popUps,
     extensionId: context.extension.id,
     dispose: () => disposables.dispose(),
   };
@@ -144,6 +171,6 @@ function pollIntervalMs(): number {
 
 /** Returns how many days built-in aggregators retain the timeline. An invalid setting falls back to the default. */
 function timelineRetentionDays(): number {
-  const days = getUserSetting('timeline.retentionDays');
+  const days = getSharedSetting('timeline.retentionDays');
   return typeof days === 'number' && Number.isInteger(days) && days >= 1 && days <= 3650 ? days : 30;
 }

@@ -8,6 +8,7 @@ import { CallDeadlines } from './callDeadlines.ts';
 import { ignoreForwardedClose } from './forwardedClose.ts';
 import { HttpFailure } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
+import { createLocalConnector } from './plainConnect.ts';
 import type { ProxyVariables } from './proxySettings.ts';
 import { bodyTooLargeFailure, decompress } from './responseBody.ts';
 import { type ReceivedReply, ResponseCollector } from './responseCollector.ts';
@@ -20,6 +21,8 @@ import { toHttpFailure } from './toHttpFailure.ts';
 export interface HttpConnectionOptions {
   /** Scheme, host and port; a path is not allowed. */
   readonly origin: string;
+  /** A local socket or named pipe to connect to instead of the origin's port. */
+  readonly socketPath?: string | undefined;
   readonly trust: TlsTrust;
   /** Maximum number of sockets to this server. */
   readonly maxSockets: number;
@@ -109,7 +112,11 @@ export class HttpConnection implements Disposable {
     const url = new URL(options.origin);
     this.#options = options;
     this.endpoint = `${url.hostname}:${url.port || (url.protocol === 'https:' ? '443' : '80')}`;
-    const connect = this.#sockets.track(createConnector(options.trust, 30_000, options.proxy));
+    const connect = this.#sockets.track(
+      options.socketPath === undefined
+        ? createConnector(options.trust, 30_000, options.proxy)
+        : createLocalConnector(options.socketPath, 30_000),
+    );
     this.#pool = new Pool(url.origin, {
       connect: options.forwardsConnectionClose === true ? ignoreForwardedClose(connect) : connect,
       connections: options.maxSockets,

@@ -6,6 +6,7 @@ import { certificateDetails } from './certificateDetails.ts';
 import { createClientContext } from './clientContext.ts';
 import type { PresentedCertificate } from './httpFailure.ts';
 import { httpMessages } from './httpMessages.ts';
+import { connectPlain } from './plainConnect.ts';
 import { bypassesProxy, configuredProxy, type ProxyVariables } from './proxySettings.ts';
 import { connectViaProxy } from './proxyTunnel.ts';
 import { whenOpen } from './whenOpen.ts';
@@ -75,10 +76,7 @@ export function createConnector(
     const port = Number(options.port) || (secure ? 443 : 80);
     const host = hostname.replace(/^\[|\]$/g, '');
     if (!secure) {
-      const socket = net.connect({ host, port });
-      whenOpen(socket, 'connect', connectTimeoutMs, (error) =>
-        error === null ? callback(null, socket) : callback(error, null),
-      );
+      connectPlain({ host, port }, connectTimeoutMs, callback);
       return;
     }
     const handshake = (

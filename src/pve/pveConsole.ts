@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { WebSocket } from 'ws';
 import * as z from 'zod';
 import { HttpFailure } from '../http/httpFailure.ts';
-import { openWebSocket, type WebSocketRequest } from '../http/webSocket.ts';
+import type { WebSocketRequest } from '../http/webSocket.ts';
 import { pveMessages } from './pveMessages.ts';
 import { pveText } from './values.ts';
 
@@ -77,6 +77,7 @@ export async function connectToConsole(
   host: Pick<WebSocketRequest, 'origin' | 'trust' | 'headers'> & { readonly endpoint: string },
 ): Promise<PveConsole> {
   const query = new URLSearchParams({ port, vncticket: ticket });
+  const { openWebSocket } = await import('../http/webSocket.ts');
   let socket: WebSocket;
   try {
     socket = await openWebSocket({

@@ -60,7 +60,7 @@ export async function compareOverview(): Promise<Figure[]> {
   const browser = await launchBrowser();
   const figures: Figure[] = [];
   try {
-    for (const { title, start } of selectedSites()) {
+    for (const { title, start } of selectedSites().filter(({ runsAlone }) => !runsAlone)) {
       const simulator = await start();
       const costsMs: number[] = [];
       try {

@@ -25,8 +25,7 @@ export async function measureDocuments(): Promise<Figure[]> {
   try {
     const cluster = watched.intentCluster;
     const settings =
-      (await service.opened[0]?.writeServices?.intent?.settings()) ??
-      assert.fail('the aggregator has no store');
+      (await service.opened[0]?.changes?.intent?.settings()) ?? assert.fail('the aggregator has no store');
     const actor = { actor: 'bench', has: () => true } as unknown as IntentActor;
     const startMs = performance.now();
     const text = await exportDocument(cluster.api, cluster.key, {});

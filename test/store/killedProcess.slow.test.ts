@@ -97,7 +97,8 @@ describe('an aggregator that is killed', () => {
 
   /** Expires the leases of other processes, so that the test's aggregator recovers their work. */
   const recover = async (): Promise<void> => {
-    const { store, intent } = service.opened[0]!.writeServices!;
+    const { store } = service.opened[0]!.writeServices!;
+    const { intent } = service.opened[0]!.changes!;
     await store.db
       .updateTable('deletion_requests')
       .set({ lease_expires_at_ms: 1 })
@@ -137,7 +138,7 @@ describe('an aggregator that is killed', () => {
           !['executing', orderedSeconds === null ? '' : 'approved'].includes(state),
       );
       // Cleanup also removes the tag from a surviving guest, which has its own journal entry.
-      await service.opened[0]!.writeServices!.intent.cleanup.waitUntilSettled();
+      await service.opened[0]!.changes!.intent.cleanup.waitUntilSettled();
       const isDestroyed = service.guest(105) === undefined;
       assert.equal(service.deleteRequestCount(), isDestroyed ? 1 : 0);
       assert.equal(ended.state === 'succeeded', isDestroyed, `${ended.state}: ${ended.error}`);

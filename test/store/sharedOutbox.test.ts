@@ -83,6 +83,19 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines, incident);
   });
 
+  it('continue an incident in the one that has seized the channel, until that one ends', async () => {
+    await start();
+    const newReceiver = new RecordingChannel(clock);
+    const second = await start(newReceiver);
+    await show(10, nodeAlarm('pve3'));
+    await second.service.seizeChannels();
+    await show(30);
+    assert.deepEqual([channel.lines, newReceiver.lines], [incident.slice(0, 1), incident.slice(1)]);
+    await second.service.dispose();
+    await show(20, nodeAlarm('pve4'));
+    assert.deepEqual(channel.lines.slice(1), ['started nodeLost pve4']);
+  });
+
   it('report what began and what ended while no aggregator was running', async () => {
     const first = await start();
     await show(10, nodeAlarm('pve3'));

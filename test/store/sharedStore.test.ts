@@ -123,7 +123,7 @@ describe('several aggregators with one PostgreSQL database', () => {
       const started = await service.request('mira', 'POST', '/intent/apply?cluster=lab&wait=false', run);
       assert.equal(started.status, 202, started.text);
       await eventually(read, ({ text }) => text.includes('UPID:'));
-      const { cleanup } = service.opened[1]!.writeServices!.intent;
+      const { cleanup } = service.opened[1]!.changes!.intent;
       await cleanup.runOnce();
       await cleanup.waitUntilSettled();
       const ended = await eventually(read, ({ body: { state } }) => state === 'done');

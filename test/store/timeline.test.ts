@@ -62,6 +62,17 @@ describeOnEngines('timeline', (stores) => {
     assert.deepEqual([...(await history.findSettings('prod', 'created:'))], [[100, baseline.settings]]);
   });
 
+  it('adds the first settings of several guests, and keeps those that are stored', async () => {
+    const { history } = await stores.fresh();
+    const baseline = { seq: 1, readAtMs: baseMs, sources: [], settings: { cores: '1' } };
+    const other = { ...baseline, settings: { cores: '2' } };
+    await history.saveSettings('prod', 100, baseline, []);
+    const added = new Map([101, 100].map((vmid) => [vmid, other]));
+    assert.deepEqual(await history.addBaselines('prod', added), [100]);
+    assert.deepEqual(await history.baseline('prod', 100), baseline);
+    assert.deepEqual(await history.baseline('prod', 101), other);
+  });
+
   it('keeps events and last states when it is reopened', async () => {
     const location = await stores.next();
     const first = await stores.open(location);

@@ -33,6 +33,7 @@ import { shiftBy, shiftRecords } from './model/shiftTimestamps.ts';
 import { NodeSubject } from './nodes/nodeSubject.ts';
 import type { OutageLookup } from './nodes/restartCheck.ts';
 import { LocalResourceTracker } from './placement/localResourceTracker.ts';
+import { CpuMeter } from './polling/cpuMeter.ts';
 import { ReplicationSubject } from './replication/replicationSubject.ts';
 import type { RoundOutcome } from './rounds/clusterLoop.ts';
 import { ClusterRounds, taskListTimeoutMs } from './rounds/clusterRounds.ts';
@@ -49,6 +50,8 @@ import { toFleetError } from './toFleetError.ts';
 
 /** How long the results of background reads are collected before they are published together. */
 const rebuildDelayMs = 250;
+/** The same in a large fleet. A round that starts meanwhile publishes them instead. */
+const largeFleetRebuildDelayMs = 2_500;
 
 export interface CollectorEvents {
   /** The records changed during a round, or afterward when a late list arrived. */
@@ -88,6 +91,8 @@ export class ClusterCollector {
   readonly #clock: Clock;
   readonly #intervalMs: () => number;
   readonly #events: CollectorEvents;
+  readonly #isLargeFleet: () => boolean;
+  readonly #meter: CpuMeter;
   readonly #inventory: Inventory;
   readonly #levels = new LevelTracker();
   #thresholds: ClusterThresholds = defaultThresholds;
@@ -113,31 +118,35 @@ export class ClusterCollector {
     throttle = new GuestReadThrottle(),
     isLargeFleet: () => boolean = () => false,
     identities = new FleetIdentities(),
+    meter = new CpuMeter(),
   ) {
     this.reader = reader;
     this.#clock = clock;
     this.#intervalMs = intervalMs;
     this.#events = events;
+    this.#isLargeFleet = isLargeFleet;
+    this.#meter = meter;
+    reader.measureParsing = meter.round;
     this.#rounds = new ClusterRounds(reader, clock, intervalMs, {
       records: () => this.#records,
       readMetadata: () => this.access.readDue(),
       isShuttingDown: (node) => this.#nodes.histories.of(node).shutdown.sinceMs !== null,
       askNodes: (status) => this.#nodes.ownReports?.ask(status) ?? null,
       merged: (results, nowMs) => this.#nodes.recordResults(results, nowMs),
-      listsChanged: () => this.#applyLists(),
+      listsChanged: () => meter.round(() => this.#applyLists()),
       lateListApplied: () => {
         this.replication.afterRound(this.#records);
         this.localResources.update(this.#records);
         void this.ceph.poll();
       },
-      publish: () => events.changed(),
+      publish: () => meter.round(events.changed),
       internalError: (error) => this.#recordInternalError(error),
     });
     this.freshness = this.#rounds.freshness;
     this.#rounds.onDidSetClockBack((jumpMs) => {
       this.#records = shiftRecords(this.#records, shiftBy(-jumpMs));
     });
-    const context = this.#createContext(isLargeFleet);
+    const context = this.#createContext();
     const { get } = context;
     this.guestConfigs = new GuestConfigCache({
       get,
@@ -145,6 +154,7 @@ export class ClusterCollector {
       clock,
       random,
       throttle,
+      measure: meter.background,
       onDidRead: (guest, config, includesPending) => {
         if (includesPending) this.startability.needs.record(guest, config);
         this.backups.tracker.profiles.record(guest, config);
@@ -280,8 +290,10 @@ export class ClusterCollector {
   async round(): Promise<RoundResult> {
     try {
       const outcome = await this.#rounds.run();
-      for (const subject of this.#subjects) subject.afterRound?.(this.#records);
-      this.#readInBackground();
+      this.#meter.round(() => {
+        for (const subject of this.#subjects) subject.afterRound?.(this.#records);
+      });
+      this.#meter.background(() => this.#readInBackground());
       return { outcome, records: this.#records };
     } catch (error) {
       this.#recordInternalError(error);
@@ -395,8 +407,9 @@ export class ClusterCollector {
     for (const subject of this.#subjects) subject.restore?.(state, savedAtMs);
   }
 
-  /** Reads privileges, certificates and test copies now, because the user may have just changed them. */
+  /** Reads privileges, certificates and test copies now, and HA with the next round, because the user may have just changed them. */
   async readMetadataNow(): Promise<void> {
+    this.#rounds.invalidateHa();
     await Promise.all([this.access.readNow(), this.backups.testCopies.readNow()]);
   }
 
@@ -414,12 +427,12 @@ export class ClusterCollector {
     this.reader.endpoints.dispose();
   }
 
-  #createContext(isLargeFleet: () => boolean): SubjectContext {
+  #createContext(): SubjectContext {
     const { reader } = this;
     const getImmediately: SubjectContext['get'] = (path, timeoutMs) =>
       reader.endpoints.getWithoutFailover(path, timeoutMs);
     const inBackground: SubjectContext['inBackground'] = (read) =>
-      isLargeFleet() && this.#waitingPredictions === 0
+      this.#isLargeFleet() && this.#waitingPredictions === 0
         ? reader.endpoints.backgroundReads.track(reader.queue.runInBackground(() => read(getImmediately)))
         : read(getImmediately);
     return {
@@ -427,6 +440,7 @@ export class ClusterCollector {
       rounds: this.#rounds,
       clock: this.#clock,
       inBackground,
+      measure: this.#meter.background,
       get: (path, timeoutMs) => inBackground((get) => get(path, timeoutMs)),
       records: () => this.#records,
       thresholds: () => this.#thresholds,
@@ -465,15 +479,23 @@ export class ClusterCollector {
   /** Publishes the results of background reads without waiting for the next round. */
   #scheduleRebuild(): void {
     if (this.#isDisposed) return;
-    this.#rebuildTimer ??= this.#clock.setTimeout(() => {
+    const publish = (): void => {
       this.#rebuildNow();
       this.#events.changed();
-    }, rebuildDelayMs);
+    };
+    this.#rebuildTimer ??= this.#clock.setTimeout(
+      () => this.#meter.background(publish),
+      this.#isLargeFleet() ? largeFleetRebuildDelayMs : rebuildDelayMs,
+    );
+  }
+
+  #cancelRebuild(): void {
+    this.#rebuildTimer?.dispose();
+    this.#rebuildTimer = null;
   }
 
   #rebuildNow(): void {
-    this.#rebuildTimer?.dispose();
-    this.#rebuildTimer = null;
+    this.#cancelRebuild();
     try {
       this.#records = this.#build();
       // Start tracking the guests on any node with an unhealthy pool.
@@ -516,6 +538,7 @@ export class ClusterCollector {
   }
 
   #applyLists(): void {
+    if (this.#isLargeFleet()) this.#cancelRebuild();
     this.#records = this.#build();
     void this.#inventory.checkDue(this.#records);
     // Restore the stored values before publishing. Otherwise, all guests would be published twice.

@@ -16,6 +16,8 @@ import type { GuestReadThrottle } from './guestConfigs/guestReadThrottle.ts';
 import type { FleetIdentities } from './guests/fleetIdentities.ts';
 import type { LossResult } from './guests/lostGuestSubject.ts';
 import { PlacementArchive } from './placement/placementArchive.ts';
+import type { BackgroundBudget } from './polling/backgroundBudget.ts';
+import type { CpuMeter } from './polling/cpuMeter.ts';
 import type { AdaptivePollInterval } from './rounds/adaptivePollInterval.ts';
 import { ClusterLoop } from './rounds/clusterLoop.ts';
 import { ConfigChangeDetector } from './tasks/configChangeDetector.ts';
@@ -42,6 +44,8 @@ export interface PollingOptions {
 /** What the clusters of a fleet share. */
 interface ClusterEntryOptions extends PollingOptions {
   readonly pollInterval: AdaptivePollInterval;
+  readonly meter: CpuMeter;
+  readonly budget: BackgroundBudget;
   readonly guestThrottle: GuestReadThrottle;
   readonly identities: FleetIdentities;
   readonly isLargeFleet: () => boolean;
@@ -102,12 +106,13 @@ export function createClusterEntry(
     guestThrottle,
     isLargeFleet,
     options.identities,
+    options.meter,
   );
   if (thresholds !== undefined) collector.setThresholds(thresholdsOf(thresholds, reader.key));
   const evidence = options.storedEvidence?.(reader.key) ?? null;
   collector.backups.tracker.reader.stored.source = evidence;
-  collector.guests.originals.readRecovered = async () => evidence?.originals?.() ?? [];
-  collector.guests.moved.readMoves = async () => evidence?.moves?.() ?? [];
+  collector.guests.originals.readRecovered = async () => (evidence?.cached ?? evidence)?.originals?.() ?? [];
+  collector.guests.moved.readMoves = async () => (evidence?.cached ?? evidence)?.moves?.() ?? [];
   const { placementRepository: repository, checkLosses } = options;
   // A token for some guests does not see the tasks that delete them.
   if (checkLosses !== undefined && !reader.onlyMyGuests)
@@ -125,10 +130,7 @@ export function createClusterEntry(
     intervalMs: () => pollInterval.intervalMs,
     statusCheck: {
       configuredIntervalMs: options.pollIntervalMs,
-      hasStatusChanged: () => {
-        pollInterval.update();
-        return collector.hasStatusChanged();
-      },
+      hasStatusChanged: () => collector.hasStatusChanged(),
     },
     delayMs,
     clock,
@@ -140,8 +142,9 @@ export function createClusterEntry(
       creations.polled = sent;
       lastRound.durationMs = clock.monotonicMs() - startedMs;
       recheckDuplicates(entry);
-      publish(entry);
-      pollInterval.update();
+      options.meter.round(() => publish(entry));
+      pollInterval.recordRound();
+      options.budget.update();
       return outcome;
     },
   });

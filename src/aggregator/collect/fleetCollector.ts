@@ -29,17 +29,18 @@ import { type FleetGuest, FleetIdentities } from './guests/fleetIdentities.ts';
 import { diffRecords } from './model/diff.ts';
 import { duplicateCheckKey, findDuplicates, fingerprintCluster } from './model/duplicates.ts';
 import type { OutageLookup } from './nodes/restartCheck.ts';
+import { BackgroundBudget } from './polling/backgroundBudget.ts';
+import { CpuMeter } from './polling/cpuMeter.ts';
 import { DelayedRefCount } from './polling/delayedRefCount.ts';
-import { AdaptivePollInterval, type AdaptivePollIntervalOptions } from './rounds/adaptivePollInterval.ts';
+import { AdaptivePollInterval } from './rounds/adaptivePollInterval.ts';
 import type { SavedState } from './savedState.ts';
 
 /** Polls all clusters, and emits the changes to their records as deltas. */
 
 export interface FleetCollectorOptions extends PollingOptions {
   readonly readers: readonly PveClusterReader[];
-  /** Returns the CPU time used by this process. If omitted, the poll interval never adapts to the load. */
-  readonly cpuTimeMs?: AdaptivePollIntervalOptions['cpuTimeMs'];
-  readonly uploadedBytes?: AdaptivePollIntervalOptions['uploadedBytes'];
+  /** Returns the CPU time used by this process. If omitted, neither rounds nor background reads adapt to their cost. */
+  readonly cpuTimeMs?: () => number;
 }
 
 /** This many clusters start polling at once. Each further cluster starts one stagger interval later. */
@@ -94,16 +95,20 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
   let disposed = false;
 
   const isLargeFleet = (): boolean => entries.length >= largeFleetSize;
+  const guestCount = (): number =>
+    entries.reduce((sum, { collector }) => sum + collector.records.guests.length, 0);
+  const meter = new CpuMeter(options.cpuTimeMs);
+  const budget = new BackgroundBudget({ clock, meter, guestCount });
   const pollInterval = new AdaptivePollInterval({
     clock,
     intervalMs: options.pollIntervalMs,
-    cpuTimeMs: options.cpuTimeMs ?? null,
-    uploadedBytes: options.uploadedBytes,
+    roundsTimeMs: () => meter.times.roundsMs,
+    clusterCount: () => entries.length,
     isLargeFleet,
   });
 
   const identities = new FleetIdentities((key) => findEntry(key)?.collector.records ?? null);
-  const guestThrottle = new GuestReadThrottle(() => pollInterval.load);
+  const guestThrottle = new GuestReadThrottle(() => budget.slowdown);
 
   const emitDelta = (before: FleetRecords, after: FleetRecords): void => {
     const diff = diffRecords(before, after);
@@ -144,6 +149,8 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     createClusterEntry(reader, delayMs, {
       ...options,
       pollInterval,
+      meter,
+      budget,
       guestThrottle,
       identities,
       isLargeFleet,
@@ -259,8 +266,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     async loadBackgroundData(clusterKey, waitMs) {
       const entry = findEntry(clusterKey);
       if (entry === undefined || disposed) return;
-      const guestCount = entries.reduce((sum, { collector }) => sum + collector.records.guests.length, 0);
-      await entry.collector.loadBackgroundData(guestCount <= maxGuestsForImmediateLoad, waitMs);
+      await entry.collector.loadBackgroundData(guestCount() <= maxGuestsForImmediateLoad, waitMs);
       publish(entry);
     },
     recordTasks(clusterKey, result) {

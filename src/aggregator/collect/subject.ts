@@ -5,6 +5,7 @@ import type { PveClusterReader } from './endpoints/clusterReader.ts';
 import type { ClusterThresholds } from './fleetThresholds.ts';
 import type { ClusterParts } from './model/clusterParts.ts';
 import type { KnownMetadata, RecordInputs } from './model/recordInputs.ts';
+import type { Measure } from './polling/cpuMeter.ts';
 import type { ClusterRounds } from './rounds/clusterRounds.ts';
 
 /** The interface between a cluster's collector and its subjects, such as its nodes, guests and backups. */
@@ -15,6 +16,8 @@ export interface SubjectContext extends CheckOptions {
   readonly rounds: ClusterRounds;
   /** Queues several requests as one background read. */
   readonly inBackground: <T>(read: (get: CheckOptions['get']) => Promise<T>) => Promise<T>;
+  /** Counts work toward the CPU budget of background reads. */
+  readonly measure: Measure;
   readonly records: () => FleetRecords;
   readonly thresholds: () => ClusterThresholds;
   /** Rebuilds and publishes the records at once, whereas `changed` first collects further changes. */

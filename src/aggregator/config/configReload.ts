@@ -45,7 +45,7 @@ export interface ConfigReloadOptions {
 }
 
 /**
- * The actor of a reload in the journal. It cannot collide with the actor of an API key, which must not contain
+ * The default actor of a reload in the journal. It cannot collide with the actor of an API key, which must not contain
  * parentheses.
  */
 const reloadActor = '(configuration file)';
@@ -53,10 +53,10 @@ const reloadActor = '(configuration file)';
 /** Creates the function that applies a valid configuration. Calls must not overlap. */
 export function createConfigReload(
   options: ConfigReloadOptions,
-): (next: ResolvedConfig) => Promise<ReloadResult> {
+): (next: ResolvedConfig, actor?: string) => Promise<ReloadResult> {
   const { config: initial, secrets, apply, journal, logger } = options;
   let current = initial;
-  return async (next) => {
+  return async (next, actor = reloadActor) => {
     secrets.push(...new Set(secretsOf(next).filter((secret) => !secrets.includes(secret))));
     const changed: string[] = [];
     for (const name of keysOf(apply))
@@ -69,7 +69,7 @@ export function createConfigReload(
     // A failing store must not prevent a reload, which may be removing a leaked key.
     if (changed.length > 0)
       await journal
-        ?.event({ actor: reloadActor, action: 'config_reload', result: 'succeeded', details: { changed } })
+        ?.event({ actor, action: 'config_reload', result: 'succeeded', details: { changed } })
         .catch((error: unknown) => logger.warn('could not record the reload in the journal', { error }));
     return { changed, restartRequired };
   };

@@ -1,9 +1,10 @@
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
-import { Poller } from '../../base/poller.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import type { AlarmFeed } from '../alarms/engine/alarmFeed.ts';
 import { isOrphaned } from '../changes/workflows/rolling/orphanedRuns.ts';
+import { isUsable } from '../store/accounts/keyRepository.ts';
+import { StoreReader, untilChanged } from '../store/changes/storeReader.ts';
 import type { Store } from '../store/store.ts';
 import type { ClusterSet } from './clusterSet.ts';
 import { apiKeyAlarms } from './expiryAlarms.ts';
@@ -21,47 +22,63 @@ type Warning = Pick<FleetAlarm, 'id' | 'kind' | 'subject' | 'summary' | 'explana
   readonly sinceMs?: number;
 };
 
+const tables = [
+  'cluster_addresses',
+  'keys',
+  'live_marker',
+  'plugin_endpoints',
+  'rolling_updates',
+  'settings',
+] as const;
+
 const intervalMs = 30_000;
 const restoreWarningMs = 24 * 3_600_000;
 
 /** Warns that the store was restored, about expiring keys, and about the guards that stayed with the old name of a cluster. */
 export class StoredStateWatch implements Disposable {
   readonly #options: StoredStateWatchOptions;
-  readonly #poller: Poller;
+  readonly #reader: StoreReader;
   #alarms: readonly FleetAlarm[] = [];
+  /** Whether the time alone can raise a warning, because a key or the lease of a run can expire. */
+  #canExpire = false;
   /** The clusters that were last recorded, serialized. */
   #recorded: string | null = null;
 
   constructor(options: StoredStateWatchOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.store.clock, async () => {
-      await this.#update().catch((error: unknown) =>
-        options.logger.debug('could not compare the store with the configuration', { error }),
+    const { changes, clock } = options.store;
+    const read = (): Promise<number> =>
+      this.#update().then(
+        () => (this.#canExpire || this.#alarms.length > 0 ? 0 : untilChanged),
+        (error: unknown) => {
+          options.logger.debug('could not compare the store with the configuration', { error });
+          return 0;
+        },
       );
-      return intervalMs;
-    });
+    // The plugin needs a moment to add the cluster of a new endpoint.
+    this.#reader = new StoreReader({ changes, tables, clock, intervalMs, delayMs: intervalMs / 2, read });
   }
 
-  /** Evaluates the alarms now, and then periodically. If the store fails, they stay as they are. Never rejects. */
+  /** Evaluates the alarms now, and then after each change. If the store fails, they stay as they are. Never rejects. */
   refresh(): Promise<void> {
-    const polled = this.#poller.pollNow();
-    this.#poller.start();
-    return polled;
+    return this.#reader.refresh();
   }
 
   dispose(): void {
-    this.#poller.dispose();
+    this.#reader.dispose();
   }
 
   async #update(): Promise<void> {
     const { store, alarms, logger } = this.#options;
+    const keys = await store.keys.list();
+    this.#canExpire = keys.some((key) => key.expiresAtMs !== null && isUsable(key, store.clock.now()));
     const warnings = [
       ...(await this.#restoreWarnings()),
       ...(await this.#protectionWarnings()),
       ...(await this.#runWarnings()),
-      ...(await store.keys.list()).flatMap((key) => apiKeyAlarms(key, store.clock.now())),
+      ...keys.flatMap((key) => apiKeyAlarms(key, store.clock.now())),
     ];
-    if (this.#poller.isDisposed || warnings.length + this.#alarms.length === 0) return;
+    if (this.#reader.isDisposed || warnings.length + this.#alarms.length === 0) return;
     this.#alarms = warnings.map((warning) => {
       const known = this.#alarms.find(({ id }) => id === warning.id);
       if (known === undefined) logger.warn(warning.summary, { nextStep: warning.nextStep });
@@ -115,6 +132,7 @@ export class StoredStateWatch implements Disposable {
   async #runWarnings(): Promise<Warning[]> {
     const { store, clusters } = this.#options;
     const active = await store.rolling.listActive();
+    this.#canExpire ||= active.length > 0;
     const ownership = {
       hasCluster: (key: string) => clusters.has(key),
       owner: store.processId,

@@ -3,8 +3,11 @@ import { Emitter, type Event } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
+import { untilTick } from '../../base/sharedTick.ts';
 import { keyIdOf, matchesDigest } from '../store/accounts/keyFormat.ts';
 import { isUsable, type KeyRepository, type StoredKey } from '../store/accounts/keyRepository.ts';
+import type { StoreChanges } from '../store/changes/storeChanges.ts';
+import { StoreReader, untilChanged } from '../store/changes/storeReader.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
 import { issuerOf, traceIssuers } from './keyIssuers.ts';
 
@@ -12,11 +15,13 @@ import { issuerOf, traceIssuers } from './keyIssuers.ts';
 
 export interface KeyRingOptions {
   readonly keys: Pick<KeyRepository, 'list' | 'find' | 'recordUse'>;
+  /** Without it, the keys are polled. */
+  readonly changes?: StoreChanges;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** How often keys are reloaded from the store, and how often their usage is written back. */
+/** How often keys are reloaded from the store at most, and how often their usage is written back. */
 const refreshIntervalMs = 2_000;
 const usageFlushIntervalMs = 60_000;
 
@@ -35,13 +40,27 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   /** The reload in progress, and the one queued after it for callers that arrived in the meantime. */
   #currentRead: Promise<void> = Promise.resolve();
   #queuedRead: Promise<void> | null = null;
+  readonly #reader: StoreReader;
+  /** Does what only the time causes. */
   readonly #poller: Poller;
   #isFailing = false;
   #isLoaded = false;
 
   constructor(options: KeyRingOptions) {
     this.#options = options;
-    this.#poller = new Poller(options.clock, () => this.#poll().then(() => refreshIntervalMs));
+    const { changes, clock } = options;
+    this.#reader = new StoreReader({
+      changes,
+      tables: ['keys'],
+      clock,
+      intervalMs: refreshIntervalMs,
+      read: () => this.#read(),
+    });
+    this.#poller = new Poller(clock, async () => {
+      this.#revokeExpired();
+      void this.#flushUsage();
+      return untilTick(clock);
+    });
     this.#usageFlushedAtMs = options.clock.monotonicMs();
   }
 
@@ -64,10 +83,10 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     return this.#addEmitter.event;
   }
 
-  /** Loads the keys and starts reloading them periodically. No key is accepted before it was read. */
+  /** Loads the keys and reloads them after each change. No key is accepted before it was read. */
   async start(): Promise<void> {
-    await this.#poll();
-    this.#poller.start(refreshIntervalMs);
+    await this.#reader.refresh();
+    this.#poller.start(untilTick(this.#options.clock));
   }
 
   async verify(presented: string, bypassCache: boolean): Promise<KeyIdentity | null> {
@@ -130,6 +149,7 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
   }
 
   dispose(): void {
+    this.#reader.dispose();
     this.#poller.dispose();
     this.#revokeEmitter.dispose();
     this.#addEmitter.dispose();
@@ -145,23 +165,31 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
       this.#revokeEmitter.fire(stored.id);
   }
 
-  async #poll(): Promise<void> {
-    const { clock, keys, logger } = this.#options;
-    this.#revokeExpired();
+  async #read(): Promise<number> {
     try {
       await this.refresh();
-      if (this.#usedIds.size > 0 && clock.monotonicMs() - this.#usageFlushedAtMs >= usageFlushIntervalMs) {
-        const used = [...this.#usedIds];
-        this.#usedIds.clear();
-        this.#usageFlushedAtMs = clock.monotonicMs();
-        await keys.recordUse(used, clock.now());
-      }
       this.#isFailing = false;
+      return untilChanged;
     } catch (error) {
       if (!this.#isFailing)
-        logger.warn('could not reload the API keys; cached keys remain valid for reads', { error });
+        this.#options.logger.warn('could not reload the API keys; cached keys remain valid for reads', {
+          error,
+        });
       this.#isFailing = true;
+      return 0;
     }
+  }
+
+  async #flushUsage(): Promise<void> {
+    const { clock, keys, logger } = this.#options;
+    const isDue = clock.monotonicMs() - this.#usageFlushedAtMs >= usageFlushIntervalMs;
+    if (this.#usedIds.size === 0 || !isDue || this.#isFailing) return;
+    const used = [...this.#usedIds];
+    this.#usedIds.clear();
+    this.#usageFlushedAtMs = clock.monotonicMs();
+    await keys
+      .recordUse(used, clock.now())
+      .catch((error: unknown) => logger.warn('could not record the use of API keys', { error }));
   }
 
   /** Reports expired keys as revoked, so that their open streams are closed. */

@@ -1,13 +1,18 @@
 import { Emitter } from '../../base/event.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Poller } from '../../base/poller.ts';
+import { untilTick } from '../../base/sharedTick.ts';
 import type { SessionClient } from '../../contract/access/accessRoutes.ts';
 import { hashKey } from '../store/accounts/keyFormat.ts';
+import type { StoreChanges } from '../store/changes/storeChanges.ts';
+import { StoreReader, untilChanged } from '../store/changes/storeReader.ts';
 import type { SessionRow } from '../store/database/schema.ts';
 import type { KeyIdentity } from './apiKeys.ts';
 import { SessionConfirmer, type SessionConfirmerOptions } from './sessionConfirmer.ts';
 
 export interface SessionVerifierOptions extends SessionConfirmerOptions {
+  /** Without it, the sessions are polled. */
+  readonly changes?: StoreChanges | undefined;
   /** Whether a session has an open stream or console in this process. */
   readonly isConnected: (sessionId: string) => boolean;
 }
@@ -42,8 +47,9 @@ export class SessionVerifier implements Disposable {
   readonly #confirmer: SessionConfirmer;
   readonly #byDigest = new Map<string, ActiveSession>();
   readonly #revoked = new Emitter<string>();
-  /** Separate pollers, so that a store that hangs cannot delay an expiry. */
-  readonly #pollers: readonly Poller[];
+  readonly #reader: StoreReader;
+  /** Separate from the reader, so that a store that hangs cannot delay an expiry. */
+  readonly #poller: Poller;
   readonly #endSubscription: Disposable;
 
   /** Fires with the ID of a session that has ended or whose access has changed. */
@@ -53,15 +59,28 @@ export class SessionVerifier implements Disposable {
     this.#options = options;
     this.#confirmer = new SessionConfirmer(options);
     this.#endSubscription = options.sessions.onDidEnd((id) => this.#markEnded(id));
-    this.#pollers = [() => this.#reload([...this.#byDigest.values()]), () => this.#checkAll()].map(
-      (poll) =>
-        new Poller(options.clock, async () => {
-          await poll().catch((error: unknown) =>
-            options.logger.debug('could not check the sessions', { error }),
-          );
-          return checkIntervalMs;
-        }),
-    );
+    const { changes, clock, logger } = options;
+    const logFailure = (error: unknown): number => {
+      logger.debug('could not check the sessions', { error });
+      return 0;
+    };
+    this.#poller = new Poller(clock, async () => {
+      await this.#checkAll().catch(logFailure);
+      return untilTick(clock, checkIntervalMs);
+    });
+    const read = async (): Promise<number> => {
+      await this.#reload([...this.#byDigest.values()]);
+      if (this.#byDigest.size > 0) void this.#poller.pollNow();
+      // The sessions that wait for the store change without a write to it.
+      return options.sessions.store.unsaved.length > 0 ? 0 : untilChanged;
+    };
+    this.#reader = new StoreReader({
+      changes,
+      tables: ['sessions'],
+      clock,
+      intervalMs: checkIntervalMs,
+      read: () => read().catch(logFailure),
+    });
   }
 
   /** Checks a token. A browser's token is valid only in its cookie, and an editor's only in the key header. */
@@ -87,11 +106,13 @@ export class SessionVerifier implements Disposable {
 
   /** Applies changes in the store immediately. Call it after deleting sessions there. */
   async refresh(): Promise<void> {
-    for (const poller of this.#pollers) await poller.pollNow();
+    await this.#reader.refresh();
+    await this.#poller.pollNow();
   }
 
   dispose(): void {
-    for (const poller of this.#pollers) poller.dispose();
+    this.#reader.dispose();
+    this.#poller.dispose();
     this.#endSubscription.dispose();
     this.#revoked.dispose();
   }
@@ -117,7 +138,9 @@ export class SessionVerifier implements Disposable {
       retryAtMs: nowMs,
     };
     this.#byDigest.set(row.digest, session);
-    for (const poller of this.#pollers) if (!poller.isStarted) poller.start(checkIntervalMs);
+    if (!this.#poller.isStarted) this.#poller.start(checkIntervalMs);
+    // The reader may have missed a change since the row was read.
+    this.#reader.invalidate();
     return session;
   }
 

@@ -3,7 +3,7 @@ import type { ConfirmedTarget, RequestExecution } from '../../contract/intent/ap
 import { keyActorOf } from '../../contract/intent/delegatedActor.ts';
 import { ChangeRejectedError } from '../changes/facts/changeRejectedError.ts';
 import { type IntentActor, onBehalfOf } from '../changes/facts/intentActor.ts';
-import { decidePermission } from '../changes/workflows/approvals/approvalRules.ts';
+import { decidePermission } from '../changes/workflows/approvals/decidePermission.ts';
 import { isPersonalKey, isTrustedNetBox } from '../changes/workflows/approvals/keyTrust.ts';
 import { mayBeRequester, netboxApproverName } from '../changes/workflows/approvals/requester.ts';
 import { requireTarget } from '../changes/workflows/approvals/requestGuards.ts';

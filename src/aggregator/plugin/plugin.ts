@@ -14,6 +14,7 @@ import { NetBoxRunError, withNetBoxError } from '../netbox/netboxRun.ts';
 import { openNetBox, readRelease } from '../netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../netbox/resolveNetBox.ts';
 import type { SyncLocks } from '../netbox/write/syncLocks.ts';
+import { StoreReader, untilChanged } from '../store/changes/storeReader.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
 import type { BackendLog } from './backendLog.ts';
@@ -29,7 +30,7 @@ import { StageRunner } from './stages/stageRunner.ts';
 /** Wires together the services with which the aggregator acts as the NetBox plugin's backend. */
 
 export interface PluginOptions {
-  readonly store: Pick<Store, 'plugin' | 'settings'>;
+  readonly store: Pick<Store, 'plugin' | 'settings' | 'changes'>;
   readonly intent: IntentService;
   /** If `null`, credentials from NetBox are not stored. */
   readonly encryptionKey: string | null;
@@ -41,8 +42,6 @@ export interface PluginOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: BackendLog;
-  /** The origin whose requests may read the log without a key. */
-  readonly publicLogOrigin: string | null;
   readonly onSecret: (secret: string) => void;
 }
 
@@ -50,7 +49,7 @@ export interface PluginOptions {
 const nodesMaxAgeMs = 60_000;
 const nodesWaitMs = 3_000;
 
-/** How often the store is checked for clusters that NetBox registered with another aggregator. */
+/** How often at most the store is checked for clusters that NetBox registered with another aggregator. */
 const refreshIntervalMs = 15_000;
 
 /** Timeout of a NetBox lookup during a plugin request. The plugin gives up after 30 seconds. */
@@ -66,20 +65,15 @@ export class Plugin implements Disposable {
   readonly deletions: NetBoxDeletions;
   readonly changes: PluginChanges;
   readonly log: BackendLog;
-  readonly publicLogOrigin: string | null;
   readonly #collector: FleetCollector;
-  readonly #clock: Clock;
-  #refreshTimer: Disposable | null = null;
-  #isDisposed = false;
+  readonly #reader: StoreReader;
 
   constructor(options: PluginOptions) {
     const { store, encryptionKey, clusters, collector, netbox, clock, onSecret } = options;
     const vault = encryptionKey === null ? null : new CredentialVault(encryptionKey);
     this.log = options.log;
-    this.publicLogOrigin = options.publicLogOrigin;
     this.clusters = clusters;
     this.#collector = collector;
-    this.#clock = clock;
     this.settings = store.settings;
     this.netbox = new PluginNetBoxRegistration({ store: store.plugin, vault, configured: netbox, onSecret });
     this.endpoints = new PluginEndpoints({
@@ -90,6 +84,14 @@ export class Plugin implements Disposable {
       collector,
       clock,
       previousId: (name) => this.#previousId(name),
+    });
+    this.#reader = new StoreReader({
+      changes: store.changes,
+      tables: ['plugin_endpoints'],
+      clock,
+      intervalMs: refreshIntervalMs,
+      // Which endpoints add a cluster also depends on the configuration, which can be reloaded.
+      read: async () => ((await this.endpoints.list()).length > 0 ? 0 : untilChanged),
     });
     const openResolver = async (): Promise<GuestResolver> =>
       new GuestResolver({
@@ -160,20 +162,13 @@ export class Plugin implements Disposable {
   /** Opens the registered clusters, and starts watching the store for registrations with other aggregators. */
   async start(): Promise<void> {
     // Store errors are reported to the requests that need the endpoints.
-    await this.endpoints.list().catch(() => undefined);
-    this.#scheduleRefresh();
+    await this.#reader.refresh();
   }
 
   dispose(): void {
-    this.#isDisposed = true;
-    this.#refreshTimer?.dispose();
+    this.#reader.dispose();
     this.stages.dispose();
     this.changes.dispose();
-  }
-
-  #scheduleRefresh(): void {
-    if (this.#isDisposed) return;
-    this.#refreshTimer = this.#clock.setTimeout(() => void this.start(), refreshIntervalMs);
   }
 }
 

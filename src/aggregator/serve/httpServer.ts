@@ -11,6 +11,7 @@ export function createHttpServer(
   tls: ServerCertificate | null,
   storeHealth: StoreHealth | null,
   logger: Logger,
+  logsUnknownRoutes: boolean,
 ): FastifyInstance {
   const app: FastifyInstance = Fastify({
     https: tls,
@@ -32,6 +33,7 @@ export function createHttpServer(
   void app.register(fastifyCookie);
 
   app.addHook('onResponse', async (request, reply) => {
+    if (request.is404 && !logsUnknownRoutes) return;
     logger.debug('request', {
       method: request.method,
       route: request.routeOptions.url ?? 'unknown',

@@ -45,8 +45,10 @@ export interface RegistrarOptions {
   readonly logger: Logger;
   readonly stragglerGraceMs: number;
   readonly maxWaitMs: number;
+  /** The registrar of the server that passes its unknown routes to `app`. */
+  readonly parent?: RouteRegistrar | undefined;
   /** Returns cluster keys by the endpoint IDs of the NetBox plugin. Omit it if there is no plugin support. */
-  readonly pluginClusters?: (() => Promise<ReadonlyMap<number, string>>) | undefined;
+  readonly pluginClusters?: () => Promise<ReadonlyMap<number, string> | undefined>;
 }
 
 /** Binds entries of the route table to their handlers, so that paths and input validation come only from the table. */
@@ -62,9 +64,9 @@ export class RouteRegistrar {
     options.app.decorateRequest('callerSignal', null);
   }
 
-  /** The routes registered so far. */
+  /** The routes registered so far, including those of the parent. */
   get registered(): readonly AnyRoute[] {
-    return this.#registered;
+    return [...(this.#options.parent?.registered ?? []), ...this.#registered];
   }
 
   /** Registers a native route. Unknown query parameters and body fields are rejected. */

@@ -7,6 +7,9 @@ import { PersonRepository } from './accounts/personRepository.ts';
 import { sessionRepository } from './accounts/sessionStore.ts';
 import { AuditJournal } from './audit/auditJournal.ts';
 import { scrubComment, scrubText } from './audit/scrub.ts';
+import { PostgresChanges } from './changes/postgresChanges.ts';
+import { SqliteChanges } from './changes/sqliteChanges.ts';
+import { ChangeMonitor } from './changes/storeChanges.ts';
 import type { StoreSchema } from './database/schema.ts';
 import { deferDatabase } from './deferredDatabase.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
@@ -34,10 +37,11 @@ import { taskActorRepository } from './repositories/taskActorRepository.ts';
 import { readRestoreTime, resetIfRestored } from './restoredStore.ts';
 import { migrate } from './schema/migrations.ts';
 import { type RedactText, redactStoredTexts } from './schema/redactStoredTexts.ts';
+import { hasWritableDisk, isUnused } from './sqliteFile.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';
 import { StoreError } from './storeError.ts';
-import { isStoreDamage, isStoreOutage } from './storeFailure.ts';
+import { isStoreDamage, isStoreFailure, isStoreOutage } from './storeFailure.ts';
 import { storeMessages } from './storeMessages.ts';
 import { backUpBeforeUpgrade } from './upgradeBackup.ts';
 
@@ -51,8 +55,15 @@ export async function openDatabase(
   let connected: Kysely<StoreSchema>;
   const clock = new StoreClock(systemClock, dialect === 'postgres' ? () => databaseTime(connected) : null);
   const damageDetected = new Emitter<void>();
+  const queryFailed = new Emitter<void>();
+  const file = config.kind === 'sqlite' ? config.file : null;
+  const startedAtMs = clock.now();
+  const unusedAtMs = file !== null && (await isUnused(file)) ? startedAtMs : null;
+  let onStatement: ((sql: string) => void) | undefined;
   const observe: QueryObserver = (event) => {
+    onStatement?.(event.query.sql);
     if (event.level === 'error' && isStoreDamage(event.error)) damageDetected.fire();
+    if (event.level === 'error' && isStoreFailure(event.error)) queryFailed.fire();
   };
   const open = async (): Promise<Kysely<StoreSchema>> => {
     // Opening the file would create it.
@@ -75,18 +86,32 @@ export async function openDatabase(
     return deferDatabase({ dialect, open, error, clock: systemClock, logger });
   });
   connected = db;
+  const changes: ChangeMonitor = new ChangeMonitor(clock, (report) => {
+    if (config.kind === 'postgres')
+      return new PostgresChanges({
+        db,
+        listen: async (...args) => (await import('./postgresStore.ts')).listen(config.url, ...args),
+        report,
+        clock,
+        logger,
+      });
+    const source = new SqliteChanges(db, clock, report);
+    onStatement = (statement) => source.recordStatement(statement) && changes.checkNow();
+    return source;
+  });
   const audit = new AuditJournal({ db, dialect, clock, secrets });
   return {
     dialect,
     db,
     clock,
+    changes,
     audit,
     redact,
     keys: new KeyRepository({ db, dialect, clock, audit, redact }),
     people: new PersonRepository(db, clock, audit),
     sessions: sessionRepository(db),
     settings: settingsRepository(db, clock, audit, forbidsSelfApproval),
-    outbox: outboxRepository(db, clock),
+    outbox: outboxRepository(db, clock, unusedAtMs),
     plans: planRepository(db),
     runs: runRepository(db, redact),
     recoveries: recoveryRepository(db),
@@ -107,8 +132,10 @@ export async function openDatabase(
     clusterNames: clusterNameRepository(db),
     readRestoreTime: () => readRestoreTime(db),
     onDidDetectDamage: damageDetected.event,
+    onDidFailQuery: queryFailed.event,
     findDamage: (depth) => findDamage(db, dialect, depth),
-    close: () => db.destroy(),
+    hasWritableDisk: () => file !== null && hasWritableDisk(file),
+    close: () => changes.close().then(() => db.destroy()),
   };
 }
 

@@ -2,6 +2,7 @@ import { Kysely, type LogConfig, PostgresDialect, type PostgresPool, type Postgr
 import pg from 'pg';
 import type { Clock } from '../../base/clock.ts';
 import type { Logger } from '../../base/logger.ts';
+import type { Listener, ListenerEvents } from './changes/postgresChanges.ts';
 import type { StoreSchema } from './database/schema.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { OutageLogger } from './outageLogger.ts';
@@ -31,16 +32,8 @@ export async function openPostgres(
   log: LogConfig = [],
 ): Promise<Kysely<StoreSchema>> {
   const pool = new pg.Pool({
-    connectionString: withExplicitSslMode(url),
-    application_name: 'proxbox-aggregator',
+    ...connectionOptions(url),
     max: 10,
-    connectionTimeoutMillis: connectTimeoutMs,
-    statement_timeout: statementTimeoutMs,
-    lock_timeout: lockTimeoutMs,
-    // The server may disappear without closing the connection.
-    query_timeout: statementTimeoutMs + 5_000,
-    idle_in_transaction_session_timeout: statementTimeoutMs,
-    keepAlive: true,
     types: { getTypeParser: typeParserFor as typeof pg.types.getTypeParser },
   });
   const outages = new OutageLogger(clock, logger);
@@ -69,6 +62,50 @@ export async function openPostgres(
     dialect: new PostgresDialect({ pool: withOutageTracking(pool, outages, clock) }),
     log,
   });
+}
+
+/**
+ * Opens a connection outside the pool, and subscribes it to channels. Returns `null` behind a pooler, which would leave
+ * the subscription on a connection that it lends to other clients.
+ */
+export async function listen(
+  url: string,
+  channels: readonly string[],
+  { onNotification, onEnd }: ListenerEvents,
+): Promise<Listener | null> {
+  const client = new pg.Client(connectionOptions(url));
+  client.on('error', onEnd).on('end', onEnd);
+  client.on('notification', ({ channel, payload = '' }) => onNotification(channel, payload));
+  const close = async (): Promise<void> => {
+    void client.end().catch(() => undefined);
+    // A server that has disappeared would never confirm the end.
+    client.connection.stream.destroy();
+  };
+  try {
+    await client.connect();
+    // A pooler gives its clients process IDs of its own.
+    const { rows } = await client.query<{ pid: number }>('select pg_backend_pid() as pid');
+    if ('processID' in client && client.processID !== rows[0]?.pid) return close().then(() => null);
+    await client.query(channels.map((channel) => `listen ${client.escapeIdentifier(channel)}`).join('; '));
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  return { close };
+}
+
+function connectionOptions(url: string): pg.ClientConfig {
+  return {
+    connectionString: withExplicitSslMode(url),
+    application_name: 'proxbox-aggregator',
+    connectionTimeoutMillis: connectTimeoutMs,
+    statement_timeout: statementTimeoutMs,
+    lock_timeout: lockTimeoutMs,
+    // The server may disappear without closing the connection.
+    query_timeout: statementTimeoutMs + 5_000,
+    idle_in_transaction_session_timeout: statementTimeoutMs,
+    keepAlive: true,
+  };
 }
 
 /** The driver treats these modes as `verify-full`, and says so in a warning that would break the JSON log. */

@@ -6,6 +6,7 @@ import type { KeyRepository } from './accounts/keyRepository.ts';
 import type { PersonRepository } from './accounts/personRepository.ts';
 import type { SessionStore } from './accounts/sessionStore.ts';
 import type { AuditJournal } from './audit/auditJournal.ts';
+import type { StoreChanges } from './changes/storeChanges.ts';
 import type { Dialect } from './database/dialect.ts';
 import type { StoreSchema } from './database/schema.ts';
 import type { IntegrityDepth } from './findDamage.ts';
@@ -50,6 +51,7 @@ export interface Store extends IntentStore {
   readonly processId: string;
   /** The clock for all stored timestamps and for comparisons with them. */
   readonly clock: StoreClock;
+  readonly changes: StoreChanges;
   readonly keys: KeyRepository;
   readonly people: PersonRepository;
   readonly sessions: SessionStore;
@@ -76,8 +78,12 @@ export interface Store extends IntentStore {
   readonly redact: RedactText;
   /** Fires when any query fails because the database is corrupt. */
   readonly onDidDetectDamage: Event<void>;
+  /** Fires when any query fails because of the database. */
+  readonly onDidFailQuery: Event<void>;
   /** Returns the first problem that an integrity check finds, or `null`. */
   findDamage(depth: IntegrityDepth): Promise<string | null>;
+  /** Whether the store is on a local disk that is known to be writable and far from full. */
+  hasWritableDisk(): boolean;
   close(): Promise<void>;
 }
 

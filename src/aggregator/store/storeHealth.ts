@@ -17,6 +17,9 @@ const maxAgeMs = 5_000;
 /** The probe timeout. It is below the five seconds that the NetBox plugin waits for `/health`. */
 const defaultTimeoutMs = 3_000;
 
+/** The longest time between real writes while nothing suggests a failure, such as a failed write of another service. */
+const maxIdleAgeMs = 5 * 60_000;
+
 const smallProbeBytes = 8;
 /**
  * The size of the probe after a failure. It must need new pages, because a full store can still overwrite a few bytes.
@@ -25,17 +28,22 @@ const largeProbeBytes = 128 * 1024;
 
 /** Checks whether the store is intact, and whether it accepts writes, by writing to it. */
 export class StoreHealth {
-  readonly #store: Pick<Store, 'db' | 'dialect'>;
+  readonly #store: Pick<Store, 'db' | 'dialect' | 'changes' | 'hasWritableDisk'>;
   readonly #clock: Clock;
   readonly #integrity: IntegrityMonitor;
   #state: StoreState = 'ok';
   #checkedAtMs = Number.NEGATIVE_INFINITY;
+  /** Whether a query has failed since the last probe began. */
+  #hasSeenFailure = false;
   #probing: Promise<void> | null = null;
 
   constructor(store: Store, clock: Clock, logger: Logger) {
     this.#integrity = new IntegrityMonitor(store, clock, logger);
     this.#store = store;
     this.#clock = clock;
+    store.onDidFailQuery(() => {
+      this.#hasSeenFailure = true;
+    });
   }
 
   get isDamaged(): boolean {
@@ -49,8 +57,12 @@ export class StoreHealth {
   }
 
   /** Returns the state of the store as of the last five seconds. Never rejects. */
-  async check(timeoutMs = defaultTimeoutMs): Promise<StoreState> {
-    if (this.#clock.monotonicMs() - this.#checkedAtMs >= maxAgeMs)
+  check(timeoutMs = defaultTimeoutMs): Promise<StoreState> {
+    return this.#check(timeoutMs, maxAgeMs);
+  }
+
+  async #check(timeoutMs: number, allowedAgeMs: number): Promise<StoreState> {
+    if (this.#clock.monotonicMs() - this.#checkedAtMs >= allowedAgeMs)
       this.#probing ??= this.#probe().finally(() => {
         this.#checkedAtMs = this.#clock.monotonicMs();
         this.#probing = null;
@@ -61,7 +73,30 @@ export class StoreHealth {
     return probing !== null && this.#probing === probing ? 'unreachable' : this.#state;
   }
 
+  /**
+   * Like {@link check}, for a caller that repeats it every few seconds. A healthy SQLite store that no other process uses
+   * is mostly checked without a write to the disk.
+   */
+  async monitor(timeoutMs: number): Promise<StoreState> {
+    const store = this.#store;
+    const ageMs = this.#clock.monotonicMs() - this.#checkedAtMs;
+    const isHealthy =
+      this.#state === 'ok' && !this.isDamaged && !this.#hasSeenFailure && this.#probing === null;
+    // The writes also show other processes that they share the store.
+    if (isHealthy && ageMs < maxIdleAgeMs && !store.changes.isShared && store.hasWritableDisk()) {
+      let state: StoreState = 'unreachable';
+      const rehearse = async (): Promise<void> => {
+        await rehearseWrite(store.db).catch((error: unknown) => this.recordFailure(error));
+        state = this.isDamaged ? 'damaged' : this.#state;
+      };
+      await waitWithTimeout(rehearse(), this.#clock, timeoutMs);
+      return state;
+    }
+    return this.#check(timeoutMs, 0);
+  }
+
   async #probe(): Promise<void> {
+    this.#hasSeenFailure = false;
     try {
       if (this.#state !== 'ok') await writeProbe(this.#store.db, largeProbeBytes);
       await writeProbe(this.#store.db);
@@ -70,6 +105,14 @@ export class StoreHealth {
       this.recordFailure(error);
     }
   }
+}
+
+/** Takes the write lock and updates the probe row. SQLite skips writing an equal value, so nothing reaches the disk. */
+async function rehearseWrite(db: Store['db']): Promise<void> {
+  await db
+    .updateTable('write_probe')
+    .set((eb) => ({ filler: eb.ref('filler') }))
+    .execute();
 }
 
 /** Overwrites the probe row. @throws if the store does not accept writes. */

@@ -30,7 +30,7 @@ import {
   UsageError,
 } from '../commandLine.ts';
 import { loadConfig, readConfigFile } from '../configFile.ts';
-import { readEmbeddedConfig } from '../embeddedInput.ts';
+import { readEmbeddedInput } from '../embeddedInput.ts';
 import { prepareOutputFile } from './outputFile.ts';
 import { recordMessages } from './recordMessages.ts';
 
@@ -85,7 +85,7 @@ async function recordForEditor(
 ): Promise<{ lines: string[] } | { error: string }> {
   process.stdin.once('end', () => stop.abort());
   try {
-    return { lines: await record(await readEmbeddedConfig(), options, stop) };
+    return { lines: await record((await readEmbeddedInput()).config, options, stop) };
   } catch (error) {
     if (error instanceof CommandError) return { error: error.message };
     throw error;

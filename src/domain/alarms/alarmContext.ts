@@ -1,4 +1,5 @@
 import type { ClusterContext } from '../model/clusterContext.ts';
+import type { DueTime } from '../model/dueTime.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { AlarmSource } from './alarmSource.ts';
 
@@ -13,4 +14,6 @@ export interface AlarmContext {
    */
   readonly hasOfflineNodes: boolean;
   readonly nowMs: number;
+  /** A rule that compares a time with `nowMs` declares it here, because a round without news evaluates nothing. */
+  readonly due: DueTime;
 }

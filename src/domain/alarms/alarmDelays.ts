@@ -1,3 +1,4 @@
+import type { DueTime } from '../model/dueTime.ts';
 import type { Alarm } from './alarm.ts';
 
 /** Delays alarms until their condition has lasted long enough. */
@@ -17,7 +18,7 @@ export class AlarmDelays {
   isOngoing: (alarmId: string) => boolean = () => false;
 
   /** Returns the alarms of a cluster that are due. A delayed alarm starts when its condition was first seen. */
-  filter(clusterId: string, alarms: readonly Alarm[], nowMs: number): Alarm[] {
+  filter(clusterId: string, alarms: readonly Alarm[], nowMs: number, due: DueTime): Alarm[] {
     const before = this.#conditions.get(clusterId);
     const conditions = new Map<string, Condition>();
     this.#conditions.set(clusterId, conditions);
@@ -26,7 +27,9 @@ export class AlarmDelays {
       // The system clock may have been set back.
       const sinceMs = Math.min(previous?.sinceMs ?? nowMs, nowMs);
       const isRaised =
-        previous?.isRaised === true || nowMs - sinceMs >= (alarm.delayMs ?? 0) || this.isOngoing(alarm.id);
+        previous?.isRaised === true ||
+        this.isOngoing(alarm.id) ||
+        due.hasReached(sinceMs + (alarm.delayMs ?? 0));
       conditions.set(alarm.id, { sinceMs, isRaised });
       if (!isRaised) return [];
       return alarm.delayMs === undefined ? alarm : { ...alarm, sinceMs: alarm.sinceMs ?? sinceMs };

@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { formatNameList } from '../../base/format.ts';
+import { DueTime } from '../model/dueTime.ts';
 import { toFleetId } from '../model/fleetIds.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { ModelChange } from '../model/modelChange.ts';
@@ -22,6 +23,12 @@ import { dismissalOf } from './suppression/dismissals.ts';
 import { sharedAcknowledgements } from './suppression/sharedAcknowledgements.ts';
 import { findSilence } from './suppression/silences.ts';
 
+interface Evaluation {
+  readonly raised: readonly Alarm[];
+  readonly shown: readonly Alarm[];
+  readonly due: DueTime;
+}
+
 /**
  * Holds the alarms of all clusters, and updates them only for clusters that changed. It uses the alarms that a server
  * reports, and evaluates the rules for all other clusters.
@@ -30,7 +37,7 @@ export class AlarmRegistry {
   readonly acknowledgements = new AcknowledgementTracker();
   readonly #source: AlarmSource;
   readonly #clock: Clock;
-  readonly #cache = new Map<string, Readonly<Record<'raised' | 'shown', readonly Alarm[]>>>();
+  readonly #cache = new Map<string, Evaluation>();
   readonly #delays = new AlarmDelays();
   #order: { readonly entries: readonly ClusterEntry[]; readonly ordered: readonly ClusterEntry[] } | null =
     null;
@@ -61,20 +68,28 @@ export class AlarmRegistry {
     return this.#evaluate(clusterId).raised;
   }
 
-  #evaluate(clusterId: string) {
+  /** Whether the rules of a cluster must run again, even if its records have no news. */
+  isDue(clusterId: string): boolean {
+    return this.#cache.get(clusterId)?.due.isDue(this.#clock.now()) ?? true;
+  }
+
+  #evaluate(clusterId: string): Evaluation {
     const cached = this.#cache.get(clusterId);
     if (cached !== undefined) return cached;
+    const nowMs = this.#clock.now();
+    const due = new DueTime(nowMs);
+    const found = this.#find(clusterId, nowMs, due);
     const alarms = sortAlarms(
       this.#withAcknowledgements(
         clusterId,
-        this.#withPreviousAlarms(clusterId, this.#withLastProblem(clusterId, this.#find(clusterId))).map(
-          (alarm) => this.#withStartTime(clusterId, alarm),
+        this.#withPreviousAlarms(clusterId, this.#withLastProblem(clusterId, found)).map((alarm) =>
+          this.#withStartTime(clusterId, alarm),
         ),
       ),
     );
     if (this.#source.staleReason(clusterId) === null) this.#clearEndedAcknowledgements(clusterId, alarms);
     this.#firstSeen.set(clusterId, new Map(alarms.map(({ id, sinceMs }) => [id, sinceMs])));
-    const result = { raised: alarms, shown: withoutSuperseded(this.#source, alarms) };
+    const result = { raised: alarms, shown: withoutSuperseded(this.#source, alarms), due };
     this.#cache.set(clusterId, result);
     return result;
   }
@@ -156,14 +171,13 @@ export class AlarmRegistry {
   }
 
   /** Returns the alarms that the cluster's server reports, and otherwise evaluates the rules. */
-  #find(clusterId: string): readonly Alarm[] {
+  #find(clusterId: string, nowMs: number, due: DueTime): readonly Alarm[] {
     const entry = this.#source.clusterEntry(clusterId);
     if (entry === undefined) return [];
     const source = this.#source;
-    const nowMs = this.#clock.now();
     const alarms =
       reportedClusterAlarms(source, entry, nowMs) ??
-      this.#delays.filter(clusterId, clusterAlarms(source, clusterId, nowMs), nowMs);
+      this.#delays.filter(clusterId, clusterAlarms(source, clusterId, nowMs, due), nowMs, due);
     const advisories = source.errors.attempt(clusterId, 'advisory rule', () =>
       advisoryAlarms(source, entry, alarms, this.#lastFound.get(clusterId) ?? [], nowMs),
     );

@@ -2,7 +2,7 @@ import type { Finding, StaleReason } from '../../ha/checks/finding.ts';
 import type { ClusterContext } from '../model/clusterContext.ts';
 import type { EvaluationErrors } from '../model/evaluationErrors.ts';
 import type { Health } from '../model/health.ts';
-import type { NodeDepartures } from '../model/nodeDepartures.ts';
+import type { TrackedDepartures } from '../model/nodeDepartures.ts';
 import type { NodeOutage, NodeShutdown } from '../model/nodeOutages.ts';
 import type { RelatedRecordLookup } from '../model/relatedRecordLookup.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
@@ -20,7 +20,7 @@ export interface AlarmSource extends RelatedRecordLookup {
   health(id: string): Health | undefined;
   outageOf(nodeId: string): NodeOutage | undefined;
   nodeShutdown(nodeId: string): NodeShutdown | undefined;
-  departuresOf(nodeId: string): NodeDepartures | undefined;
+  departuresOf(nodeId: string): TrackedDepartures | undefined;
   /** Returns the names of the offline nodes. */
   offlineNodes(clusterId: string): string[];
 }

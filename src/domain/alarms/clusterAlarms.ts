@@ -1,10 +1,12 @@
 import { plainText } from '../../base/text.ts';
+import { DueTime } from '../model/dueTime.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import { type Alarm, clusterAlarm } from './alarm.ts';
 import type { AlarmContext } from './alarmContext.ts';
 import { alarmKind } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import type { AlarmSource } from './alarmSource.ts';
+import { declareDueTimes } from './declareDueTimes.ts';
 import { withDiagnosis } from './diagnosis.ts';
 import { backupAlarms, certificateAlarms, failedThawAlarms } from './rules/backupAndCertificateAlarms.ts';
 import { backupJobAlarms } from './rules/backupJobAlarms.ts';
@@ -72,11 +74,19 @@ const currentDataRules = [
 /**
  * Evaluates all alarm rules for a cluster as of `nowMs`. The result is unsorted. A rule that throws does not affect the
  * others, and causes an alarm of its own.
+ *
+ * @param due receives the time at which the rules must run again.
  */
-export function clusterAlarms(source: AlarmSource, clusterId: string, nowMs: number): Alarm[] {
+export function clusterAlarms(
+  source: AlarmSource,
+  clusterId: string,
+  nowMs: number,
+  due = new DueTime(nowMs),
+): Alarm[] {
   const entry = source.clusterEntry(clusterId);
   if (entry === undefined) return [];
-  const input = ruleInput(source, entry, nowMs);
+  const input = ruleInput(source, entry, nowMs, due);
+  if (input !== undefined) source.errors.attempt(clusterId, 'due times', () => declareDueTimes(input));
   const isCurrent = input?.context.staleReason === null;
   const rules = entry.record.onlyMyGuests
     ? [
@@ -136,15 +146,20 @@ function dropRedundantToleranceAlarm(source: AlarmSource, clusterId: string, ala
 
 /** Evaluates only the rules about unreachable clusters and servers, and reports this client's evaluation errors. */
 export function localConnectivityAlarms(source: AlarmSource, entry: ClusterEntry, nowMs: number): Alarm[] {
-  const input = ruleInput(source, entry, nowMs);
+  const input = ruleInput(source, entry, nowMs, new DueTime(nowMs));
   const alarms = input && source.errors.attempt(entry.id, 'connectivity', () => connectivityAlarms(input));
   return [...(alarms ?? []), ...evaluationAlarms(source, entry)];
 }
 
-function ruleInput(source: AlarmSource, entry: ClusterEntry, nowMs: number): AlarmContext | undefined {
+function ruleInput(
+  source: AlarmSource,
+  entry: ClusterEntry,
+  nowMs: number,
+  due: DueTime,
+): AlarmContext | undefined {
   const context = source.errors.attempt(entry.id, 'context', () => source.context(entry.id, nowMs));
   const hasOfflineNodes = failedNodes(source, entry.id).length > 0;
-  return context && { source, entry, context, hasOfflineNodes, nowMs };
+  return context && { source, entry, context, hasOfflineNodes, nowMs, due };
 }
 
 function evaluationAlarms(source: AlarmSource, entry: ClusterEntry): Alarm[] {

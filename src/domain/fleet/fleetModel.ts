@@ -18,6 +18,7 @@ import { hasSameIndexedFields, isRenamedGuest } from '../model/indexedFields.ts'
 import { type ModelChange, type MutableChange, newChange } from '../model/modelChange.ts';
 import type { NetBoxStatus } from '../model/netboxStatus.ts';
 import { prepareForOneTurn } from '../model/preparation.ts';
+import { QuietRounds, type RecordUpdate } from '../model/quietRounds.ts';
 import type { FailoverTarget, RecoveryPrediction } from '../model/recoveryPrediction.ts';
 import type { WritePermissions } from '../model/writePermissions.ts';
 import type { FailureTolerance } from '../states/failureTolerance.ts';
@@ -35,6 +36,8 @@ export type { ClusterEntry, ConnectionKind, ModelConnection } from '../model/fle
 export type { ModelChange } from '../model/modelChange.ts';
 
 const tickMs = 5_000;
+/** A quiet model evaluates every cluster at least this often, so that an undeclared due time hides no alarm. */
+const maxQuietMs = 30_000;
 /**
  * Latency makes the clock offset vary slightly between messages. Smaller changes are ignored, so elapsed times do not
  * jitter.
@@ -43,6 +46,16 @@ const offsetToleranceMs = 1_000;
 
 /** Above this number of clusters, alarms are evaluated over several event loop turns before views are notified. */
 const maxClustersPerBatch = 20;
+
+export interface FleetModelOptions {
+  /** Limits predictions and checks. Default: no limit. */
+  readonly backgroundBudget?: TimeBudget;
+  /**
+   * Whether a cluster is evaluated, and its change announced, only if it has news or a rule is due. Its records are
+   * still current. This does not suit views, which show readings and elapsed times.
+   */
+  readonly isQuiet?: boolean;
+}
 
 /**
  * The records of all connections with their health, alarms and background results. Every view reads from this model.
@@ -55,6 +68,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   /** The queue for computations that must not block the editor. */
   readonly background: BackgroundQueue;
   readonly #advisoryChecks = new Map<string, AdvisoryChecks>();
+  readonly #quietRounds: QuietRounds | null;
   #tickTimer: Disposable | null = null;
   #disposed = false;
 
@@ -63,14 +77,17 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
   /** Fires synchronously, for listeners that must not miss a transition. */
   readonly onDidChangeSync: Event<ModelChange>;
 
-  /** @param backgroundBudget limits predictions and checks. Default: no limit. */
-  constructor(clock: Clock, backgroundBudget: TimeBudget | null = null) {
+  constructor(clock: Clock, { backgroundBudget, isQuiet }: FleetModelOptions = {}) {
     super(clock);
+    this.#quietRounds = isQuiet === true ? new QuietRounds(maxQuietMs - tickMs) : null;
     this.#events = new ChangeEvents(clock, () => prepareForOneTurn(clock, () => this.prepareAlarms()));
-    this.background = new BackgroundQueue(clock, backgroundBudget);
+    this.background = new BackgroundQueue(clock, backgroundBudget ?? null);
     this.alarms = new AlarmRegistry(this, clock);
     this.#events.immediate((change) => {
-      for (const id of change.removed) this.#advisoryChecks.delete(id);
+      for (const id of change.removed) {
+        this.#advisoryChecks.delete(id);
+        this.#quietRounds?.delete(id);
+      }
       this.alarms.invalidate(change);
     });
     this.alarms.acknowledgements.onDidChange(() => {
@@ -310,10 +327,51 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     const offsetMs = openConnection.entry.connection.store.clockOffsetMs;
     if (Math.abs(offsetMs - openConnection.clockOffsetMs) > offsetToleranceMs)
       openConnection.clockOffsetMs = offsetMs;
-    const change = newChange();
     this.invalidateOrder();
-    this.#apply(openConnection, update, change);
+    const change = newChange();
+    if (!this.#applyQuietly(openConnection, update, change)) this.#apply(openConnection, update, change);
     this.#events.publish(change);
+  }
+
+  /** Replaces the records of one cluster without evaluating them if nothing calls for that. Returns whether it did. */
+  #applyQuietly(
+    { entry }: OpenConnection,
+    { changed, removed }: StoreChange,
+    change: MutableChange,
+  ): boolean {
+    const [first] = changed;
+    if (this.#quietRounds === null || first === undefined || removed.size > 0) return false;
+    const clusterId = this.clusterIdOf(toFleetId(entry.id, first)) ?? '';
+    const thresholds = this.cluster(clusterId)?.thresholds;
+    if (thresholds === undefined || this.#isDue(clusterId)) return false;
+    const updates: RecordUpdate[] = [];
+    for (const recordId of changed) {
+      const id = toFleetId(entry.id, recordId);
+      const before = this.byId.get(id);
+      const after = entry.connection.store.get(recordId);
+      if (before === undefined || after === undefined || this.clusterIdOf(id) !== clusterId) return false;
+      updates.push({ id, before, after });
+    }
+    if (!this.#quietRounds.defer(clusterId, updates, thresholds)) return false;
+    for (const { id, after } of updates) this.byId.set(id, after);
+    if (updates.some(({ after }) => 'haManaged' in after)) this.index(clusterId).guestRevision += 1;
+    this.indexer.noteGuestList(clusterId);
+    // Some of these measure the time by a node's uptime.
+    this.indexer.reevaluateTimeDependent(change, clusterId);
+    return true;
+  }
+
+  #isDue(clusterId: string): boolean {
+    return (
+      this.alarms.isDue(clusterId) ||
+      this.#quietRounds?.isOverdue(clusterId, this.clock.monotonicMs()) !== false
+    );
+  }
+
+  /** Returns the records of a cluster that were replaced quietly. The caller must evaluate them. */
+  #takeDeferred(clusterId: string): string[] {
+    const ids = this.#quietRounds?.restart(clusterId, this.clock.monotonicMs()) ?? [];
+    return ids.filter((id) => this.byId.has(id));
   }
 
   #apply(openConnection: OpenConnection, update: StoreChange, change: MutableChange): void {
@@ -323,6 +381,7 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
     for (const id of removed) this.byId.delete(id);
     const changed: string[] = [];
     const renamed: string[] = [];
+    const clusterKeys = new Set<string>();
     const clustersOfGuests = new Set<string>();
     for (const recordId of update.changed) {
       const id = toFleetId(connectionId, recordId);
@@ -332,12 +391,16 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
       if (hasSameIndexedFields(before, record) && !this.indexer.dependsOnDisks(id)) change.changed.add(id);
       else changed.push(id);
       if (isRenamedGuest(before, record)) renamed.push(id);
+      clusterKeys.add('cluster' in record ? record.cluster : record.key);
       if ('haManaged' in record) clustersOfGuests.add(record.cluster);
       this.byId.set(id, record);
     }
     for (const key of clustersOfGuests)
       this.index(toFleetId(connectionId, `cluster:${key}`)).guestRevision += 1;
-    this.indexer.update({ removed, changed, renamed }, change);
+    const deferred = [...clusterKeys].flatMap((key) =>
+      this.#takeDeferred(toFleetId(connectionId, `cluster:${key}`)),
+    );
+    this.indexer.update({ removed, changed: [...new Set([...changed, ...deferred])], renamed }, change);
   }
 
   #scheduleTick(): void {
@@ -355,12 +418,21 @@ export class FleetModel extends EvaluatedRecords implements Disposable {
 
   #tick(): void {
     const change = newChange();
-    change.ticked = true;
     this.indexer.reevaluateTimeDependent(change);
+    if (this.#quietRounds === null) this.#tickViews(change);
+    else
+      for (const id of this.clusterIds().filter((id) => this.#isDue(id))) {
+        this.indexer.update({ removed: [], changed: this.#takeDeferred(id), renamed: [] }, change);
+        this.indexer.refreshContext(id, change);
+      }
+    this.#events.publish(change);
+  }
+
+  #tickViews(change: MutableChange): void {
+    change.ticked = true;
     // Listing the clusters also evaluates their alarms, which starts the delays even if no view reads them. The alarms of
     // a large fleet are evaluated before each batch instead.
     const ids = this.#isLargeFleet ? this.clusterIds() : this.clusters().map(({ id }) => id);
     for (const id of ids) this.indexer.refreshContext(id, change);
-    this.#events.publish(change);
   }
 }

@@ -15,6 +15,8 @@ import { lastKnownState } from '../states/states.ts';
 export interface ClusterContext {
   readonly cluster: Cluster;
   readonly staleReason: StaleReason | null;
+  /** Whether the last poll succeeded, and neither the data nor the quorum is overdue. */
+  readonly isLive: boolean;
   readonly freshness: StateView;
   /** Whether a loss of quorum or a partition was reported recently, even if the rest of the data is stale. */
   readonly hasCurrentQuorumFailure: boolean;
@@ -50,6 +52,10 @@ export function clusterContext(cluster: Cluster, inputs: ContextInputs): Cluster
   return {
     cluster,
     staleReason,
+    isLive:
+      cluster.freshness.error === null &&
+      dataAge(cluster, connection, nowMs) === 'live' &&
+      quorumAge(cluster, connection, nowMs) === 'live',
     hasCurrentQuorumFailure,
     freshness: freshnessState(cluster, connection, nowMs),
     quorum: isQuorumStale ? lastQuorumState(cluster.quorum, cluster) : quorumState(cluster.quorum, cluster),

@@ -20,7 +20,7 @@ import type { GuestTransition } from './guestTransitions.ts';
 import type { Health, MemberKind } from './health.ts';
 import { staleRecordScope } from './missingSections.ts';
 import type { NetBoxStatus } from './netboxStatus.ts';
-import type { NodeDepartures } from './nodeDepartures.ts';
+import type { TrackedDepartures } from './nodeDepartures.ts';
 import type { NodeOutage, NodeShutdown } from './nodeOutages.ts';
 import type { NodeRejoin } from './nodeRejoin.ts';
 import type { RecoveryPrediction } from './recoveryPrediction.ts';
@@ -241,7 +241,7 @@ export class EvaluatedRecords extends FleetRecordLookup implements RelatedRecord
   }
 
   /** Returns a node's recent unplanned departures from its cluster. */
-  departuresOf(nodeId: string): NodeDepartures | undefined {
+  departuresOf(nodeId: string): TrackedDepartures | undefined {
     return this.indexer.departures.get(nodeId, this.clock.now());
   }
 

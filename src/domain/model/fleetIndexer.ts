@@ -148,10 +148,10 @@ export class FleetIndexer {
     }
   }
 
-  /** Reevaluates the records whose health can change with time alone. */
-  reevaluateTimeDependent(change: MutableChange): void {
+  /** Reevaluates the records of one or all clusters whose health can change with time alone. */
+  reevaluateTimeDependent(change: MutableChange, clusterId?: string): void {
     const affected = new AffectedRecords();
-    for (const index of this.#indexes.values())
+    for (const index of clusterId === undefined ? this.#indexes.values() : [this.index(clusterId)])
       for (const id of index.timeDependent) affected.add(id, index.fields(id)?.kind);
     this.reevaluate(affected, change);
   }
@@ -162,7 +162,7 @@ export class FleetIndexer {
     change.changed.add(clusterId);
     const context = this.#model.errors.attempt(clusterId, 'context', () => this.#model.context(clusterId));
     if (context === undefined) return;
-    this.#guestListReadMs.set(clusterId, context.cluster.sections.resources.readAtMs);
+    this.noteGuestList(clusterId);
     const signature = contextSignature(context);
     if (this.#signatures.get(clusterId) === signature) return;
     const isFirstContext = !this.#signatures.has(clusterId);
@@ -176,6 +176,11 @@ export class FleetIndexer {
       const health = recordHealth(this.#model, id, clusterId, this.#clock.now());
       if (health !== undefined && index.setHealth(id, health)) change.changed.add(id);
     }
+  }
+
+  /** Records that the guests of a cluster are known as of its last guest list. */
+  noteGuestList(clusterId: string): void {
+    this.#guestListReadMs.set(clusterId, this.#model.cluster(clusterId)?.sections.resources.readAtMs ?? null);
   }
 
   /** Whether the health of a guest currently depends on where its disks are. */

@@ -20,6 +20,13 @@ export function deduplicationKey({ subject, alarm }: DueTransition): string {
   return subject.startsWith('guest:') ? subject.slice(subject.lastIndexOf('/') + 1) : (alarm.subject ?? '');
 }
 
+interface DataState {
+  /** Whether every first read has succeeded or failed. The alarms up to then existed before, and cause no transition. */
+  readonly isLoaded: boolean;
+  /** Whether a missing alarm has ended. */
+  readonly isComplete: boolean;
+}
+
 /** Tracks the debounced alarm transitions of one cluster, and when each kind and subject was last reported. */
 export class ClusterTransitions {
   readonly #tracked = new Map<string, DueTransition>();
@@ -27,13 +34,12 @@ export class ClusterTransitions {
   readonly #subjectReportedMs = new Map<string, number>();
   #hasBaseline = false;
 
-  /**
-   * Records the conditions that are active now.
-   *
-   * @param isComplete whether the data is complete, so that a missing alarm has ended. Alarms in the first complete snapshot
-   * existed before and cause no transition.
-   */
-  observe(conditions: readonly NotifiableCondition[], isComplete: boolean, nowMs: number): void {
+  /** Records the conditions that are active now. */
+  observe(
+    conditions: readonly NotifiableCondition[],
+    { isLoaded, isComplete }: DataState,
+    nowMs: number,
+  ): void {
     const activeKeys = new Set<string>();
     for (const { transition, subject, alarm } of conditions) {
       const key = `${transition} ${subject}`;
@@ -44,7 +50,7 @@ export class ClusterTransitions {
     }
     for (const [key, { state }] of this.#tracked)
       if (!activeKeys.has(key)) state.observe(isComplete ? false : null, nowMs);
-    this.#hasBaseline ||= isComplete;
+    this.#hasBaseline ||= isLoaded;
   }
 
   /** Returns the transitions that have lasted long enough, and when the next one is due (`null` if none is pending). */

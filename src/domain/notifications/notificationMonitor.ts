@@ -1,9 +1,11 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { Stopwatch } from '../../base/stopwatch.ts';
+import type { SectionName } from '../../contract/model/cluster.ts';
 import { clusterFingerprint, fingerprintsMatch } from '../../contract/model/clusterFingerprint.ts';
 import { severityOf } from '../alarms/alarm.ts';
 import type { ClusterEntry, FleetModel, ModelChange } from '../fleet/fleetModel.ts';
+import { monitoredSections } from '../model/missingSections.ts';
 import { ClusterTransitions, type DueTransition, deduplicationKey } from './clusterTransitions.ts';
 import { notifiableConditions } from './notifiableConditions.ts';
 import {
@@ -96,17 +98,20 @@ export class NotificationMonitor implements Disposable {
     const { model, clock, settings } = this.#options;
     const nowMs = clock.now();
     for (const id of clusterIds) {
-      const sections = model.cluster(id)?.sections;
-      if (sections === undefined) continue;
+      const cluster = model.cluster(id);
+      if (cluster === undefined) continue;
       const transitions = this.#clusters.get(id) ?? new ClusterTransitions();
       this.#clusters.set(id, transitions);
-      const isComplete =
+      const stateOf = (name: SectionName) => cluster.sections[name].state;
+      const quorumSections = monitoredSections(cluster, ['status', 'haStatus']);
+      // The quorum data can arrive before the first list of guests.
+      const isLoaded =
         model.staleReason(id) === null &&
-        sections.status.state === 'read' &&
-        sections.haStatus.state === 'read';
+        ![...quorumSections, 'resources' as const].some((name) => stateOf(name) === 'notLoaded');
+      const isComplete = isLoaded && quorumSections.every((name) => stateOf(name) === 'read');
       transitions.observe(
         notifiableConditions(model.alarms.forCluster(id), settings, nowMs),
-        isComplete,
+        { isLoaded, isComplete },
         this.#elapsed.ms,
       );
     }
@@ -275,6 +280,10 @@ export class NotificationMonitor implements Disposable {
     this.#options.notify({
       kind: transitionRule(transition).kind,
       transition,
+      eventId: [
+        transition,
+        ...[...entries.map(({ id }) => id), ...transitions.map((each) => each.subject)].sort(),
+      ].join(' '),
       ...notificationSeverity(transition, [...transitions, ...covered]),
       text: notificationText(transition, subject),
       buttons: notificationButtons(subject),

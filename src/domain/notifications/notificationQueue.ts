@@ -15,6 +15,8 @@ const rankOf = ({ severity }: QueuedNotification): number => ranks[severity ?? '
 export interface NotificationQueueOptions<T = Notification> {
   readonly clock: Clock;
   readonly minSeverity: () => keyof typeof ranks;
+  /** Resolves to whether this window should show a notification, instead of another one. Must not reject. */
+  readonly claim?: (notification: T) => Promise<boolean>;
   /** Shows a notification in place of the previous one, and resolves when the user closes it. Must not reject. */
   readonly show: (notification: T) => Promise<void>;
 }
@@ -32,13 +34,19 @@ export class NotificationQueue<T extends QueuedNotification = Notification> impl
 
   add(notification: T): void {
     if (rankOf(notification) < ranks[this.#options.minSeverity()]) return;
-    if (this.#current === undefined || rankOf(notification) > rankOf(this.#current)) this.#show(notification);
-    else this.#waiting.push(notification);
+    const { claim } = this.#options;
+    if (claim === undefined) this.#enqueue(notification);
+    else void claim(notification).then((isOwn) => isOwn && this.#enqueue(notification));
   }
 
   dispose(): void {
     this.#waiting = [];
     this.#timer?.dispose();
+  }
+
+  #enqueue(notification: T): void {
+    if (this.#current === undefined || rankOf(notification) > rankOf(this.#current)) this.#show(notification);
+    else this.#waiting.push(notification);
   }
 
   #show(notification: T | undefined): void {

@@ -67,6 +67,8 @@ export interface NotificationButton {
 export interface Notification {
   readonly kind: NotificationKind;
   readonly transition: TransitionName | 'deletion' | 'start';
+  /** Identifies the event. It is the same in every window, unlike the text, which can contain an age. */
+  readonly eventId: string;
   /** The severity of the problem. A notification about a recovery or a request has none. */
   readonly severity?: 'critical' | 'warning';
   /** The event, in one sentence. Names in it cannot form links. */

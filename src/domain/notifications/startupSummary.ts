@@ -13,6 +13,9 @@ import type { Notification, NotificationSettings } from './notificationTypes.ts'
 
 /** How long to wait for the first data before showing the summary. */
 const startupDelayMs = 10_000;
+/** How long a cluster that is still loading can delay the summary. */
+const maxStartupDelayMs = 60_000;
+const loadingCheckMs = 1_000;
 const maxNames = 3;
 
 export interface StartupSummaryOptions {
@@ -35,7 +38,7 @@ export function scheduleStartupSummary({
   hasReported,
   notify,
 }: StartupSummaryOptions): Disposable {
-  return clock.setTimeout(() => {
+  return afterFirstData(model, clock, () => {
     if (!settings.isEnabled('startup')) return;
     const alarms = model.alarms
       .all()
@@ -60,6 +63,7 @@ export function scheduleStartupSummary({
     notify({
       kind: 'startup',
       transition: 'start',
+      eventId: ['start', ...failing.map(({ id }) => id).sort()].join(' '),
       severity: 'critical',
       text: notificationMessages.startupSummary({ count: failing.length, alarms: list }),
       buttons: [
@@ -74,5 +78,27 @@ export function scheduleStartupSummary({
         return model.alarms.all().some(({ id, acknowledged }) => reported.has(id) && acknowledged === null);
       },
     });
-  }, startupDelayMs);
+  });
+}
+
+function afterFirstData(model: FleetModel, clock: Clock, callback: () => void): Disposable {
+  const deadlineMs = clock.monotonicMs() + maxStartupDelayMs;
+  const check = (): void => {
+    if (isLoading(model) && clock.monotonicMs() < deadlineMs) timer = clock.setTimeout(check, loadingCheckMs);
+    else callback();
+  };
+  let timer = clock.setTimeout(check, startupDelayMs);
+  return { dispose: () => timer.dispose() };
+}
+
+/** Whether the first read of a connection or of a cluster's guests has neither succeeded nor failed. */
+function isLoading(model: FleetModel): boolean {
+  return (
+    model.connections.some(({ connection }) => connection.state.kind === 'connecting') ||
+    model
+      .clusters()
+      .some(
+        ({ record }) => record.freshness.error === null && record.sections.resources.state === 'notLoaded',
+      )
+  );
 }

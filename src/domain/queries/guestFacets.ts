@@ -6,7 +6,7 @@ import { displayedResourceState, displayedState } from '../effective/displayedSt
 import { effectiveState } from '../effective/effectiveState.ts';
 import { outagesWithoutQuorum } from '../effective/quorumLoss.ts';
 import type { ClusterEntry, FleetModel } from '../fleet/fleetModel.ts';
-import { oldSnapshotDays } from '../snapshots/removalDate.ts';
+import { hasOldSnapshot } from '../snapshots/removalDate.ts';
 import { hasUsableBackup } from '../states/backupStates.ts';
 import { isProblemTone } from '../states/states.ts';
 import type { Flag } from './filters.ts';
@@ -30,14 +30,6 @@ export function toProtection({ backup, state, snapshots }: GuestCoverage): Guest
     snapshotNames: snapshots?.map(({ name }) => name) ?? null,
     oldestSnapshotMs: snapshots?.find(({ takenAtMs }) => takenAtMs !== null)?.takenAtMs ?? null,
   };
-}
-
-/** Whether the guest's oldest snapshot is older than {@link oldSnapshotDays}. */
-export function hasOldSnapshot(
-  { oldestSnapshotMs }: Pick<GuestProtection, 'oldestSnapshotMs'>,
-  nowMs: number,
-): boolean {
-  return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * 86_400_000;
 }
 
 /** A guest, and what has been loaded about it on demand. */

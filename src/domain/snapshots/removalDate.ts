@@ -35,3 +35,11 @@ export function isPastRemovalDate(
 
 /** A snapshot counts as old after this many days. */
 export const oldSnapshotDays = 30;
+
+/** Whether a guest's oldest snapshot is older than {@link oldSnapshotDays}. */
+export function hasOldSnapshot(
+  { oldestSnapshotMs }: { readonly oldestSnapshotMs: number | null },
+  nowMs: number,
+): boolean {
+  return oldestSnapshotMs !== null && nowMs - oldestSnapshotMs > oldSnapshotDays * dayMs;
+}

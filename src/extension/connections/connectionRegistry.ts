@@ -133,7 +133,7 @@ export class ConnectionRegistry implements Disposable {
     if (this.#removedElsewhere.delete(setting.id)) this.#syncWithSettings();
   }
 
-  /** Restarts the built-in aggregators with the current configuration. */
+  /** Applies the current configuration to the built-in aggregators. */
   restartEmbedded(): void {
     for (const { setting, opened } of this.#active.values())
       if (setting.kind === 'proxmox') opened.reloadCredentials();

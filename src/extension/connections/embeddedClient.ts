@@ -7,6 +7,7 @@ import type {
   SocketHandlers,
   StreamHandlers,
 } from '../../client/httpClient.ts';
+import { isSocketRemoved } from '../../client/sharing/localSocket.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { EmbeddedAggregator } from '../aggregatorHost.ts';
 
@@ -23,14 +24,11 @@ interface RunningAggregator {
  */
 export class EmbeddedClient implements HttpClient {
   readonly #start: () => Promise<EmbeddedAggregator>;
-  readonly #connect: (server: EmbeddedAggregator) => Promise<HttpClient>;
+  readonly #connect: (server: EmbeddedAggregator) => HttpClient;
   #running: Promise<RunningAggregator> | null = null;
   #disposed = false;
 
-  constructor(
-    start: () => Promise<EmbeddedAggregator>,
-    connect: (server: EmbeddedAggregator) => Promise<HttpClient>,
-  ) {
+  constructor(start: () => Promise<EmbeddedAggregator>, connect: (server: EmbeddedAggregator) => HttpClient) {
     this.#start = start;
     this.#connect = connect;
   }
@@ -41,15 +39,19 @@ export class EmbeddedClient implements HttpClient {
   }
 
   async request(request: HttpRequest): Promise<HttpReply> {
-    return (await this.#ensureRunning()).client.request(request);
+    return (await this.#ensureReachable()).client.request(request);
   }
 
   stream(path: string, headers: Readonly<Record<string, string>>, handlers: StreamHandlers): Disposable {
     let inner: Disposable | null = null;
     let ended = false;
-    this.#ensureRunning().then(
-      ({ client }) => {
-        if (!ended) inner = client.stream(path, headers, handlers);
+    this.#ensureReachable().then(
+      ({ server, client }) => {
+        const onEnd = (error: unknown): void => {
+          if (error !== null) void server.endIfHung?.();
+          handlers.onEnd(error);
+        };
+        if (!ended) inner = client.stream(path, headers, { ...handlers, onEnd });
       },
       (error: unknown) => {
         if (!ended) handlers.onEnd(error);
@@ -64,25 +66,31 @@ export class EmbeddedClient implements HttpClient {
   }
 
   async openSocket(path: string, protocol: string, handlers: SocketHandlers): Promise<ByteSocket> {
-    return (await this.#ensureRunning()).client.openSocket(path, protocol, handlers);
+    return (await this.#ensureReachable()).client.openSocket(path, protocol, handlers);
   }
 
-  /** Stops the aggregator. The next request starts a new one. */
+  /**
+   * Starts again with the current settings, if it was running. The old aggregator is released only afterward, so that a
+   * shared process that can apply the settings keeps running.
+   */
   restart(): void {
     const running = this.#running;
     this.#running = null;
-    void running?.then(
-      ({ server, client }) => {
-        client.dispose();
-        server.dispose();
-      },
-      () => undefined,
-    );
+    if (running !== null) void release(running, this.#ensureRunning());
   }
 
   dispose(): void {
     this.#disposed = true;
-    this.restart();
+    if (this.#running !== null) void release(this.#running);
+    this.#running = null;
+  }
+
+  async #ensureReachable(): Promise<RunningAggregator> {
+    const running = this.#ensureRunning();
+    const { socketPath } = (await running).server;
+    if (socketPath === undefined || !isSocketRemoved(socketPath)) return running;
+    if (this.#running === running) this.restart();
+    return this.#ensureRunning();
   }
 
   #ensureRunning(): Promise<RunningAggregator> {
@@ -100,7 +108,7 @@ export class EmbeddedClient implements HttpClient {
   async #startAndConnect(): Promise<RunningAggregator> {
     const server = await this.#start();
     try {
-      const client = await this.#connect(server);
+      const client = this.#connect(server);
       void server.exited.then(() => {
         client.dispose();
         server.dispose();
@@ -111,4 +119,11 @@ export class EmbeddedClient implements HttpClient {
       throw error;
     }
   }
+}
+
+async function release(running: Promise<RunningAggregator>, successor?: Promise<unknown>): Promise<void> {
+  const old = await running.catch(() => null);
+  old?.client.dispose();
+  await successor?.catch(() => undefined);
+  old?.server.dispose();
 }

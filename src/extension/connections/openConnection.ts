@@ -13,6 +13,7 @@ import type { HttpClient } from '../../client/httpClient.ts';
 import { createHttpTransport } from '../../client/httpTransport.ts';
 import { createIntentClient, type IntentClient } from '../../client/intentClient.ts';
 import { createNetBoxClient, type NetBoxClient } from '../../client/netboxClient.ts';
+import { localAddress } from '../../client/sharing/localSocket.ts';
 import type { ChannelTestResult } from '../../contract/alarms/notificationRoutes.ts';
 import type { AggregatorConfigInput } from '../../contract/config/aggregatorConfig.ts';
 import type { BackupServerConfig } from '../../contract/config/backupServerConfig.ts';
@@ -24,11 +25,11 @@ import { toActorName } from '../../contract/intent/actorName.ts';
 import type { BackupServer } from '../../contract/model/storage/backupServer.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import type { EmbeddedAggregator, EmbeddedIdentity } from '../aggregatorHost.ts';
-import { startEmbeddedAggregator } from '../aggregatorHost.ts';
-import { demoAddress } from '../demo/demoAddress.ts';
+import { connectEmbedded, startEmbeddedAggregator } from '../aggregatorHost.ts';
 import { joinDemo, stopDemo } from '../demo/sharedDemo.ts';
 import type { AggregatorSetting, ConnectionSetting, ProxmoxSetting } from '../settings/connectionSettings.ts';
 import type { ProxySetting } from '../settings/proxySetting.ts';
+import { SharedAggregator } from '../sharing/sharedAggregator.ts';
 import type { BoundSecretResult } from '../storage/boundSecrets.ts';
 import type { ConnectionSecret, UnboundSecrets } from '../storage/connectionSecrets.ts';
 import { backupServersSecretId, channelsSecretId } from '../storage/connectionSecrets.ts';
@@ -79,7 +80,7 @@ export interface OpenConnectionOptions {
   readonly programFolder: string;
   /** Folder for the databases of embedded aggregators. With `null`, nothing is stored. */
   readonly storeFolder: string | null;
-  /** A folder that all of the user's windows share. It identifies their common demo. */
+  /** A folder that all of the user's windows share. It identifies their common demo and aggregators. */
   readonly userFolder: string;
   /** Called when another window removes or disables the demo. */
   readonly onRemovedElsewhere?: () => void;
@@ -89,6 +90,8 @@ export interface OpenConnectionOptions {
   readonly remote?: RemoteWindow | undefined;
   /** Number of days that embedded aggregators retain the timeline. */
   readonly timelineRetentionDays: () => number;
+  /** Whether another window has stored secrets that this one does not know. */
+  readonly hasOutdatedSecrets?: () => boolean;
   /** `guards.strict` of embedded aggregators. */
   readonly hasStrictGuards?: () => boolean;
   /** The alarm thresholds of embedded aggregators. */
@@ -101,7 +104,7 @@ export interface OpenConnectionOptions {
 
 /** Creates the connection for a setting. Nothing is started or sent until the connection is watched. */
 export function openConnection(setting: ConnectionSetting, options: OpenConnectionOptions): OpenedConnection {
-  const client = createClient(setting, options);
+  const client = createClient(setting, options, () => reloadCredentials());
   const connection = createFleetConnection({
     client: () => client.get(),
     clock: systemClock,
@@ -121,6 +124,11 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
       ));
     if (!isDisposed) channelWatch.set(hasChannels);
   };
+  const reloadCredentials = (): void => {
+    client.reloadCredentials();
+    connection.reconnect();
+    void watchForChannels();
+  };
   void watchForChannels();
   return {
     connection,
@@ -129,11 +137,7 @@ export function openConnection(setting: ConnectionSetting, options: OpenConnecti
     consoles: createConsoleClient(() => client.get()),
     simulatorAdmin: async () => (await client.embedded?.server())?.simulatorAdmin ?? null,
     identities: () => client.identities(),
-    reloadCredentials() {
-      client.reloadCredentials();
-      connection.reconnect();
-      void watchForChannels();
-    },
+    reloadCredentials,
     stopDetachedProcesses() {
       if (setting.kind !== 'demo') return;
       stopDemo(demoAddressFor(setting, options)).catch((error: unknown) =>
@@ -157,7 +161,12 @@ interface LazyClient extends Disposable {
   identities(): Promise<Identities | null>;
 }
 
-function createClient(setting: ConnectionSetting, options: OpenConnectionOptions): LazyClient {
+/** @param onSuperseded is called when a shared aggregator makes way for a later version. */
+function createClient(
+  setting: ConnectionSetting,
+  options: OpenConnectionOptions,
+  onSuperseded: () => void,
+): LazyClient {
   if (setting.kind === 'aggregator') {
     let cached: Promise<HttpClient> | null = null;
     const release = (): void => {
@@ -184,39 +193,34 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
       dispose: release,
     };
   }
+  const { programFolder, userFolder, logger } = options;
+  const shared = new SharedAggregator({ programFolder, userFolder, logger, onSuperseded });
   const start = async (): Promise<EmbeddedAggregator> => {
-    const host = { programFolder: options.programFolder, logger: options.logger, proxy: options.proxy() };
+    const host = { programFolder, logger, proxy: options.proxy() };
     if (setting.kind === 'demo')
       return joinDemo(demoAddressFor(setting, options), {
         ...host,
         onRemoved: () => options.onRemovedElsewhere?.(),
       });
-    return startEmbeddedAggregator(
-      {
-        ...(await proxmoxConfig(setting, options.secrets)),
-        ...storeConfigSection(setting, options),
-        ...(await netboxConfigSection(setting, options)),
-        backupServers: await savedBackupServers(setting, options),
-        notifications: {
-          channels: (await savedChannels(setting, options)).map((channel) => ({
-            ...withInlineSecrets(channel),
-            notifyWhenUnreachable: setting.notifyWhenUnreachable,
-          })),
-        },
-        history: { retentionDays: options.timelineRetentionDays() },
-        guards: { strict: options.hasStrictGuards?.() ?? false },
-        locations: options.locations?.() ?? [],
-        thresholds: options.thresholds?.() ?? {},
-      },
-      [toActorName(systemUserName())],
-      host,
-    );
+    const config = await directConfig(setting, options);
+    const actor = toActorName(systemUserName());
+    // A connection that is only being tested must not join the saved one.
+    return options.storeFolder === null
+      ? startEmbeddedAggregator(config, [actor], host)
+      : shared.attach({
+          connectionId: setting.id,
+          actor,
+          config,
+          proxy: host.proxy,
+          hasOutdatedSecrets: options.hasOutdatedSecrets?.(),
+          isRemote: options.remote !== undefined,
+        });
   };
   let selectedActor: string | null = null;
   const identityOf = ({ identities, lastActor }: EmbeddedAggregator): EmbeddedIdentity =>
     identities.find(({ actor }) => actor === (selectedActor ?? lastActor)) ?? identities[0];
   const embedded = new EmbeddedClient(start, (server) =>
-    connectEmbedded(server.url, () => identityOf(server).apiKey, options.logger),
+    connectEmbedded(server, () => identityOf(server).apiKey, options.logger),
   );
   return {
     embedded,
@@ -238,6 +242,29 @@ function createClient(setting: ConnectionSetting, options: OpenConnectionOptions
   };
 }
 
+/** Builds the whole configuration of a direct connection's aggregator. */
+async function directConfig(
+  setting: ProxmoxSetting,
+  options: OpenConnectionOptions,
+): Promise<AggregatorConfigInput> {
+  return {
+    ...(await proxmoxConfig(setting, options.secrets)),
+    ...storeConfigSection(setting, options),
+    ...(await netboxConfigSection(setting, options)),
+    backupServers: await savedBackupServers(setting, options),
+    notifications: {
+      channels: (await savedChannels(setting, options)).map((channel) => ({
+        ...withInlineSecrets(channel),
+        notifyWhenUnreachable: setting.notifyWhenUnreachable,
+      })),
+    },
+    history: { retentionDays: options.timelineRetentionDays() },
+    guards: { strict: options.hasStrictGuards?.() ?? false },
+    locations: options.locations?.() ?? [],
+    thresholds: options.thresholds?.() ?? {},
+  };
+}
+
 /** All of a user's windows share one demo. Each version of the extension has its own, because its programs differ. */
 function demoAddressFor(
   { id }: ConnectionSetting,
@@ -245,7 +272,7 @@ function demoAddressFor(
 ): string {
   // `npm start` names the demo that it has started for the browser console.
   const started = process.env.PROXBOX_DEMO_ID;
-  return demoAddress(started === undefined ? [userFolder, programFolder, id] : [started, id]);
+  return localAddress('demo', started === undefined ? [userFolder, programFolder, id] : [started, id]);
 }
 
 /** The NetBox section of an aggregator's configuration. */
@@ -312,14 +339,8 @@ function withTemporaryAggregator<T>(
   use: (client: IntentClient) => Promise<T>,
 ): Promise<T> {
   const client = new EmbeddedClient(
-    () =>
-      startEmbeddedAggregator(config, ['test'], {
-        programFolder,
-        logger,
-        proxy: proxy(),
-        shouldFinishRuns: false,
-      }),
-    ({ url, identities }) => connectEmbedded(url, () => identities[0].apiKey, logger),
+    () => startEmbeddedAggregator(config, ['test'], { programFolder, logger, proxy: proxy() }),
+    (server) => connectEmbedded(server, () => server.identities[0].apiKey, logger),
   );
   return use(createIntentClient(async () => client)).finally(() => client.dispose());
 }
@@ -327,16 +348,6 @@ function withTemporaryAggregator<T>(
 /** A connection that is only being tested has no store. */
 function storeConfigSection({ id }: ProxmoxSetting, { storeFolder }: OpenConnectionOptions) {
   return storeFolder === null ? {} : { store: { sqlite: connectionStoreFile(storeFolder, id) } };
-}
-
-async function connectEmbedded(url: string, apiKey: () => string, logger: Logger): Promise<HttpClient> {
-  return createHttpTransport({
-    baseUrl: url,
-    apiKey: async () => apiKey(),
-    tls: { verify: true, fingerprint: null, caFile: null },
-    clock: systemClock,
-    logger,
-  });
 }
 
 /** Creates the HTTP client for a remote aggregator. */

@@ -1,9 +1,8 @@
-import { rmSync } from 'node:fs';
-import { createServer, type Server, type Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type { Clock } from '../../base/clock.ts';
 import type { Disposable } from '../../base/lifecycle.ts';
 import { type Logger, nullLogger } from '../../base/logger.ts';
-import { createSocketFolder, removeSocketFolder, tryConnect } from './demoAddress.ts';
+import { claimAddress, removeSocketFolder } from '../../client/sharing/localSocket.ts';
 import { onMessage, sendMessage, windowMessageSchema } from './demoProtocol.ts';
 import type { DemoServices } from './demoServices.ts';
 
@@ -111,28 +110,4 @@ export class DemoHost {
   #log(line: string): void {
     for (const socket of this.#windows) sendMessage(socket, { kind: 'log', line });
   }
-}
-
-/** Starts a server at the address, or returns `null` if another host responds there. */
-async function claimAddress(address: string): Promise<Server | null> {
-  createSocketFolder(address);
-  const server = await listen(address);
-  if (server !== null) return server;
-  const other = await tryConnect(address);
-  other?.destroy();
-  if (other !== null) return null;
-  // A host that was killed leaves a stale socket file.
-  rmSync(address, { force: true });
-  return listen(address);
-}
-
-/** Resolves to `null` if the address is in use. */
-function listen(address: string): Promise<Server | null> {
-  return new Promise((resolve, reject) => {
-    const server = createServer();
-    server.once('error', (error: NodeJS.ErrnoException) =>
-      error.code === 'EADDRINUSE' ? resolve(null) : reject(error),
-    );
-    server.listen(address, () => resolve(server));
-  });
 }

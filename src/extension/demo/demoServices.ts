@@ -85,7 +85,7 @@ export async function startDemoServices(options: AggregatorHostOptions): Promise
         store: { sqlite: path.join(folder, 'store.db') },
       },
       demoActors,
-      { ...options, shouldFinishRuns: false, isDemo: true },
+      { ...options, isDemo: true },
     );
     // The rest of the demo works without it. The demo host forwards only debug lines to the windows.
     await prepareTour(aggregator, options.logger).catch((error: unknown) =>

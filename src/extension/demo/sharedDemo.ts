@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
+import { tryConnect } from '../../client/sharing/localSocket.ts';
 import { type AggregatorHostOptions, type EmbeddedAggregator, readyTimeoutMs } from '../aggregatorHost.ts';
 import { startChildService } from '../childService.ts';
 import { childServiceMessages } from '../childServiceMessages.ts';
-import { tryConnect } from './demoAddress.ts';
 import { type HostMessage, hostMessageSchema, onMessage, sendMessage } from './demoProtocol.ts';
 
 /** A window's client for the shared demo. It joins the demo host, and starts or stops it as needed. */

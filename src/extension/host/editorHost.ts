@@ -109,7 +109,8 @@ export async function createEditorHost(
       const source = texts.sourceOf(uri);
       return source === undefined ? `# ${virtualDocumentMessages.expired()}\n` : readText(context, source);
     },
-    notifyOfRollingEvent: (event) => notifyOfRollingEvent(context, event),
+    notifyOfRollingEvent: (event) =>
+      notifyOfRollingEvent(context, event, (eventId) => services.popUps.claim(eventId)),
     dispose: () => disposables.dispose(),
   };
 }

@@ -7,6 +7,7 @@ import type { Notification } from '../../domain/notifications/notificationTypes.
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { hideStickyToast, showError, showInfo, showWarning } from '../dialogs.ts';
 import { getUserSetting } from '../settings/userSettings.ts';
+import type { PopUpClaims } from '../sharing/popUpClaims.ts';
 
 /** The critical notifications that the user has not closed. VS Code keeps their pop-ups on the screen. */
 const openCritical = new Set<Notification>();
@@ -14,12 +15,13 @@ const openCritical = new Set<Notification>();
 const severitySetting = 'notifications.minSeverity';
 
 /** Creates the queue of the notifications that the user did not ask for. */
-export function createNotificationQueue(logger: Logger): NotificationQueue {
+export function createNotificationQueue(popUps: PopUpClaims, logger: Logger): NotificationQueue {
   return new NotificationQueue({
     clock: systemClock,
     minSeverity: () =>
       (['warning', 'critical', 'off'] as const).find((level) => level === getUserSetting(severitySetting)) ??
       'info',
+    claim: ({ eventId }) => popUps.claim(eventId),
     show: (notification) => showNotification(logger, notification),
   });
 }

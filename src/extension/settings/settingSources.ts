@@ -27,8 +27,12 @@ export function localValue(setting: InspectedSetting, placement: WindowPlacement
   return hasRemoteValue(setting, placement) ? setting.globalLocalValue : setting.globalValue;
 }
 
-/** Returns the value for the machine that runs the extension. A remote machine cannot configure the local one. */
+/** Returns the value that is set for the machine that runs the extension. A remote machine cannot configure the local one. */
+export function sharedValue(setting: InspectedSetting, placement: WindowPlacement): unknown {
+  return placement === 'remoteExtension' ? setting.globalValue : localValue(setting, placement);
+}
+
+/** Like {@link sharedValue}, with the setting's default. */
 export function machineValue(setting: InspectedSetting, placement: WindowPlacement): unknown {
-  const value = placement === 'remoteExtension' ? setting.globalValue : localValue(setting, placement);
-  return value ?? setting.defaultValue;
+  return sharedValue(setting, placement) ?? setting.defaultValue;
 }

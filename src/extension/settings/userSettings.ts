@@ -4,6 +4,7 @@ import {
   type InspectedSetting,
   localValue,
   machineValue,
+  sharedValue,
   type WindowPlacement,
 } from './settingSources.ts';
 
@@ -29,6 +30,16 @@ export function getUserSetting(key: string): unknown {
 /** Like {@link getUserSetting}, but without the remote settings, which a remote machine or a repository can supply. */
 export function getLocalSetting(key: string): unknown {
   return localValue(inspect(`${section}.${key}`), placement());
+}
+
+/** Returns a setting of the built-in aggregators. All windows share those, so one window's remote machine cannot set it. */
+export function getSharedSetting(key: string): unknown {
+  return sharedValue(inspect(`${section}.${key}`), placement());
+}
+
+/** Returns whether a guard is turned on. Remote settings can turn it on, but not off. */
+export function isGuardEnabled(key: string): boolean {
+  return getLocalSetting(key) === true || getUserSetting(key) === true;
 }
 
 /** Returns whether the remote settings define a setting, or a part of it. */

@@ -5,6 +5,7 @@ import { ToggledSubscription } from '../../base/toggledSubscription.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
+import { StartupHold } from '../../ui/quorum/startupHold.ts';
 import { getUserSetting } from '../settings/userSettings.ts';
 
 const backgrounds = {
@@ -18,6 +19,7 @@ export class QuorumStatusBarItem implements Disposable {
   readonly #item: vscode.StatusBarItem;
   readonly #model: FleetModel;
   readonly #disposables = new DisposableStore();
+  readonly #hold = new StartupHold();
   #tickTimer: Disposable | null = null;
   #isShown = false;
   readonly #dataLease: ToggledSubscription;
@@ -51,7 +53,10 @@ export class QuorumStatusBarItem implements Disposable {
   #render(): void {
     this.#tickTimer?.dispose();
     this.#tickTimer = null;
-    const summary = summarizeQuorum(this.#model, systemClock.now());
+    const summary = this.#hold.apply(
+      summarizeQuorum(this.#model, systemClock.now()),
+      systemClock.monotonicMs(),
+    );
     const enabled = getUserSetting('statusBar.enabled') !== false;
     this.#dataLease.set(enabled);
     this.#isShown = summary.visible && enabled;

@@ -18,9 +18,14 @@ export class SecretWriteGuard {
     this.#lastSeenWriteId = this.#read();
   }
 
+  /** Whether another window has stored secrets that this one does not have. */
+  get isOutdated(): boolean {
+    return this.#read() !== this.#lastSeenWriteId;
+  }
+
   /** Throws if storing a secret now would discard what another window has stored. */
   assertWritable(): void {
-    if (this.#read() !== this.#lastSeenWriteId) throw new Error(hostMessages.secretsChangedElsewhere());
+    if (this.isOutdated) throw new Error(hostMessages.secretsChangedElsewhere());
   }
 
   /** Records that this window has stored secrets, so that other windows can detect it. */

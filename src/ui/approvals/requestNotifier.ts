@@ -57,6 +57,7 @@ export class RequestNotifier {
     const toNotification = (text: string, request: ApprovalRequest): Notification => ({
       kind: 'approval',
       transition: 'deletion',
+      eventId: `request ${connectionId}/${request.id} ${request.state} ${me.actor}`,
       ...(request.state === 'failed' && { severity: 'warning' }),
       text: escapeLinks(withNameFirst(text)),
       buttons: [

@@ -4,7 +4,7 @@ import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
 import type { GridCell, Span } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { hasOldSnapshot } from '../../domain/queries/guestFacets.ts';
+import { hasOldSnapshot } from '../../domain/snapshots/removalDate.ts';
 import { backupStateMessages } from '../../domain/states/backupStateMessages.ts';
 import { guestBackupState, hasCorruptBackup, hasUsableBackup } from '../../domain/states/backupStates.ts';
 import { guestStateMessages } from '../../domain/states/guestStateMessages.ts';

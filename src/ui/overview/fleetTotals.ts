@@ -234,7 +234,8 @@ export function backupTile(rows: readonly ClusterRow[]): Tile {
       : { ...backups, uncovered: entry.record.backups?.uncoveredCount ?? 0 },
   );
   const isChecking = rows.every(
-    ({ backups, health }) => backups.unknown === 0 || health.health === 'loading',
+    ({ backups, health, hasHiddenBackups }) =>
+      backups.unknown === 0 || (health.health === 'loading' && !hasHiddenBackups),
   );
   const missing = isChecking ? commonMessages.checking() : commonMessages.unknown();
   const hidden = rows.filter(({ hasHiddenBackups }) => hasHiddenBackups);

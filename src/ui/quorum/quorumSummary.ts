@@ -60,6 +60,8 @@ export interface QuorumSummary {
   readonly target: { readonly command: CommandId; readonly argument: string | undefined };
   /** False until there is a connection. */
   readonly visible: boolean;
+  /** Whether the first data or the first checks are still pending, and no alarm is named. */
+  readonly isProvisional: boolean;
   /** The delay until the text must be updated, or `null` if it only changes with the model. */
   readonly nextTickMs: number | null;
 }
@@ -99,7 +101,8 @@ export function summarizeQuorum(
   };
 }
 
-interface Label extends Pick<QuorumSummary, 'text' | 'accessibleLabel' | 'target' | 'nextTickMs'> {
+interface Label
+  extends Pick<QuorumSummary, 'text' | 'accessibleLabel' | 'target' | 'isProvisional' | 'nextTickMs'> {
   readonly icon: string;
 }
 
@@ -172,6 +175,7 @@ function alarmLabel(fleet: Fleet, nowMs: number): Label | null {
       alarm.clusterId === null
         ? { command: 'proxbox.connection.test', argument: alarm.connectionId }
         : { command: 'proxbox.showAlarms', argument: alarm.clusterId },
+    isProvisional: false,
     // The tooltip shows the alarm's age.
     nextTickMs: nextUpdateMs(alarm, nowMs),
   };
@@ -209,6 +213,7 @@ function loadingLabel({ model, clusters }: Fleet): Label | null {
     text,
     accessibleLabel: statusBarMessages.accessibleQuorum({ status: text }),
     target: overviewTarget(clusters[0]),
+    isProvisional: true,
     nextTickMs: 1_000,
   };
 }
@@ -224,6 +229,7 @@ function quietLabel({ model, clusters, alarms, demo }: Fleet): Label {
       text,
       accessibleLabel,
       target: overviewTarget(undefined),
+      isProvisional: false,
       nextTickMs: null,
     };
   }
@@ -281,6 +287,7 @@ function quietLabel({ model, clusters, alarms, demo }: Fleet): Label {
       rolling === undefined
         ? overviewTarget(lead ?? weakest)
         : { command: 'proxbox.rollingUpdate.open', argument: entry.id },
+    isProvisional: gap?.health === 'loading',
     nextTickMs: null,
   };
 }

@@ -1,17 +1,35 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf, rootDir } from '../../../scripts/lib/base.mjs';
 import { minuteMs } from '../../../src/base/units.ts';
 import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 import { freePort, startOwned, waitUntil } from '../../support/processes.ts';
 import type { Usage } from '../size/usage.ts';
+import { usageOf } from './processUsage.ts';
 
 /** The simulator lacks the routes of these collectors, and one missing route fails a whole scrape. */
 const disabledCollectors = ['--no-collector.backup-info', '--no-collector.subscription'];
 /** The exporter closes an idle connection after two seconds, which would fail a request that reuses it. */
 const headers = { connection: 'close' };
-const msPerTick = 10;
-const pagesPerMiB = 256;
+const version = '3.10.2';
+
+/** Returns `BENCH_EXPORTER`, or else installs the exporter once. Returns `null` if that fails. */
+export function findExporter(): string | null {
+  const folder = path.join(rootDir, '.cache', 'pve-exporter');
+  const command = process.env.BENCH_EXPORTER ?? path.join(folder, 'bin', 'pve_exporter');
+  if (process.env.BENCH_EXPORTER !== undefined || existsSync(command)) return command;
+  try {
+    execFileSync('python3', ['-m', 'venv', folder]);
+    execFileSync(path.join(folder, 'bin', 'pip'), ['install', `prometheus-pve-exporter==${version}`]);
+    return command;
+  } catch (error) {
+    console.error(`The exporter is omitted, because it could not be installed: ${messageOf(error)}`);
+    return null;
+  }
+}
 
 /** Runs prometheus-pve-exporter, scrapes each cluster and node once a minute, and returns its usage. Needs Linux. */
 export async function scrapeExporter(
@@ -63,20 +81,4 @@ export async function scrapeExporter(
   } finally {
     await exporter.stop();
   }
-}
-
-/** Sums the usage of the exporter's main process and its workers. */
-function usageOf(pids: readonly number[], atMs: number): Usage {
-  const stats = pids.map((id) => readFileSync(`/proc/${id}/stat`, 'utf8').split(' '));
-  const sum = (field: number): number => stats.reduce((total, stat) => total + Number(stat[field]), 0);
-  const userTicks = sum(13);
-  const systemTicks = sum(14);
-  const residentPages = sum(23);
-  return {
-    atMs,
-    cpuMs: (userTicks + systemTicks) * msPerTick,
-    memoryMiB: residentPages / pagesPerMiB,
-    stallMs: 0,
-    stallCpuMs: 0,
-  };
 }

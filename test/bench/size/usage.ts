@@ -9,6 +9,8 @@ export interface Usage {
   readonly memoryMiB: number;
   /** The JavaScript heap with its buffers, if the program has one. */
   readonly heapMiB?: number;
+  /** What the process has written to disks, in whole pages. */
+  readonly writtenBytes?: number;
   /** The longest event loop stall. */
   readonly stallMs: number;
   /** The main thread's CPU time within one stall, which is how long the stall would last on an idle machine. */
@@ -71,6 +73,7 @@ function report(): void {
     cpuMs: (user + system) / 1000,
     memoryMiB: rss / 1_048_576,
     heapMiB: (heapUsed + external) / 1_048_576,
+    writtenBytes: process.resourceUsage().fsWrite * 512,
     stallMs,
     stallCpuMs,
   };

@@ -74,7 +74,7 @@ describe('the access rules', () => {
         const { browser, revoke } = await create();
         await file();
         assert.equal(await approve(browser), 200);
-        await service.opened.writeServices?.intent.approvers.withdrawAllVoid();
+        await service.opened.changes?.intent.approvers.withdrawAllVoid();
         assert.equal(await state(), 'approved');
         await revoke();
         const { text } = await service.asRoot('POST', `${path}/execute`, target);
@@ -104,7 +104,7 @@ describe('the access rules', () => {
     await file();
     assert.equal(await approve(await service.signInWithKey(key)), 200);
     await service.restart({ apiKeys: apiKeys.toReversed() });
-    await service.opened.writeServices?.intent.approvers.withdrawAllVoid();
+    await service.opened.changes?.intent.approvers.withdrawAllVoid();
     assert.equal(await state(), 'approved');
   });
 
@@ -126,7 +126,7 @@ describe('the access rules', () => {
       service.provider.users.delete(login);
       service.skipMinutes(5);
       assert.equal((await browser.request('GET', '/me')).status, 401);
-      await service.opened.writeServices?.intent.approvers.withdrawAllVoid();
+      await service.opened.changes?.intent.approvers.withdrawAllVoid();
       if (signsInAgain) await service.signIn(login, ['approver']);
       const { status, text } = await service.asRoot('POST', `${path}/execute`, guest);
       assert.equal(status, signsInAgain ? 200 : 403, text);

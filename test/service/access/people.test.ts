@@ -117,7 +117,8 @@ describe('people who sign in', () => {
   });
 
   it('count as one with their NetBox user', async () => {
-    const { intent, configuredKeys, store, provider } = services();
+    const { configuredKeys, store, provider } = services();
+    const { intent } = service.opened.changes ?? assert.fail();
     const key =
       (await createActorLookup(configuredKeys, store.keys, provider, store.clock)('key-1', 'root', 'ours')) ??
       assert.fail();

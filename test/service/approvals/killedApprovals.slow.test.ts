@@ -19,7 +19,7 @@ import { parseResponse } from '../../support/parseResponse.ts';
 import { configFor } from '../harness.ts';
 import { type Person, people } from '../intentHarness.ts';
 
-/** Kills per action. For more: `PROXBOX_TEST_KILLS=60 npm test -- service test/service/killedApprovals.test.ts`. */
+/** Kills per action. For more: `PROXBOX_TEST_KILLS=60 npm test -- service test/service/approvals/killedApprovals.slow.test.ts`. */
 const kills = Number(process.env.PROXBOX_TEST_KILLS ?? 3);
 const random = createRandom(Number(process.env.PROXBOX_TEST_SEED ?? 1));
 

@@ -115,7 +115,7 @@ describe('the two-person rule over HTTP', () => {
     const { id } = (await file(mira, destroy)).body;
     await call(tom, 'POST', `${requests}/${id}/approve`, destroy);
     assert.equal((await call(tom, 'POST', `${requests}/${id}/execute`, destroy)).status, 200);
-    await backend.opened.writeServices?.intent.executor.waitUntilSettled(Number(id));
+    await backend.opened.changes?.intent.executor.waitUntilSettled(Number(id));
     assert.equal(guests().has(destroy.vmid), false);
   });
 

@@ -125,7 +125,7 @@ describe('an aggregator with one person', () => {
       runUuid: crypto.randomUUID(),
       steps: [{ operation: 'test_restore', vmid: 700, node: 'pve1', options }],
     });
-    await services().intent.allSettled();
+    await service.opened[0]?.changes?.intent.allSettled();
     assert.deepEqual([service.guest(700)?.status, await states()], ['stopped', ['pending']]);
     assert.deepEqual(
       [await notices('ntfy'), await notices('webhook')],

@@ -23,7 +23,7 @@ export async function startDocuments(options: IntentServiceOptions = {}) {
   await enableWrites(service);
   const { world } = service.simulator.world.cluster('lab');
   const { api } =
-    service.opened[0]?.writeServices?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail('no store');
+    service.opened[0]?.changes?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail('no store');
   const toDiffs = (entries: readonly Entry[]) =>
     entries.map(({ op, kind, secret_value, ...payload }) => ({ op, kind, secret_value, payload }));
   const requestPlan = async (

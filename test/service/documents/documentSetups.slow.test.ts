@@ -63,7 +63,7 @@ describe('whole set-ups in a document', () => {
         },
       );
       assert.equal(sent.filter((params) => params.includes(value)).length, 1);
-      const items = await documents.service.opened[0]?.writeServices?.intent.store.runs.listCreationSteps(
+      const items = await documents.service.opened[0]?.changes?.intent.store.runs.listCreationSteps(
         'lab',
         vmidsOf(`login-${kind}`),
       );
@@ -266,7 +266,7 @@ describe('whole set-ups in a document', () => {
       seen.push(await documents.plan(next), await documents.compare(next), await documents.tryApply(next));
     assert.equal((await documents.config(4390)).env, 'TZ=UTC\0DSN=quince-2');
     seen.push(
-      await documents.service.opened[0]?.writeServices?.intent.store.runs.listCreationSteps('lab', [4390]),
+      await documents.service.opened[0]?.changes?.intent.store.runs.listCreationSteps('lab', [4390]),
       (await documents.service.request('mira', 'GET', '/audit')).text,
       await documents.exportEntry(4390),
     );

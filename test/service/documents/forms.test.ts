@@ -222,7 +222,7 @@ describe('forms', () => {
     const form = await open('guest.clone', id(150));
     await form.submit({ name: 'copy-3', vlan: '31', pool: 'tools', ha: 'true' });
     const uuid = form.page.pageKey.split('/').at(-1) ?? '';
-    const run = await service.opened[0]?.writeServices?.intent.store.runs.find(uuid);
+    const run = await service.opened[0]?.changes?.intent.store.runs.find(uuid);
     assert.deepEqual(
       run?.items.map(({ op, status }) => `${op} ${status}`),
       ['clone succeeded', 'configure succeeded', 'add_to_ha succeeded'],

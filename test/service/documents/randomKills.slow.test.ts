@@ -26,7 +26,7 @@ import {
   worldOf,
 } from '../operations/proxmoxCallCases.ts';
 
-/** Number of kills. For more: `PROXBOX_RANDOM_KILLS=500 npm test -- service test/service/randomKills.test.ts`. */
+/** Number of kills. For more: `PROXBOX_RANDOM_KILLS=500 npm test -- service test/service/documents/randomKills.slow.test.ts`. */
 const kills = Number(process.env.PROXBOX_RANDOM_KILLS ?? 6);
 /** The first seed. Set it to continue a series or to reproduce one kill. */
 const firstSeed = Number(process.env.PROXBOX_RANDOM_KILLS_FROM ?? 1);

@@ -6,7 +6,7 @@ import { plugError } from '../../../src/simulator/world/startError.ts';
 import { createSeededRandom, type KnownCluster, RandomGuests } from '../../support/randomGuests.ts';
 import { enableWrites, type IntentService, startIntentService } from '../intentHarness.ts';
 
-/** Number of documents. For more: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/randomPlans.test.ts`. */
+/** Number of documents. For more: `PROXBOX_RANDOM_PLANS=500 npm test -- service test/service/documents/randomPlans.slow.test.ts`. */
 const documents = Number(process.env.PROXBOX_RANDOM_PLANS ?? 25);
 /** The first seed. To try others: `PROXBOX_RANDOM_SEED=501`. */
 const firstSeed = Number(process.env.PROXBOX_RANDOM_SEED ?? 1);

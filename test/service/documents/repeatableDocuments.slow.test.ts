@@ -33,7 +33,7 @@ describe('a document on a cluster with a past', () => {
   after(() => service.stop());
 
   const world = () => service.simulator.world.cluster('lab').world;
-  const intent = () => service.opened[1]?.writeServices?.intent ?? assert.fail('the aggregator has no store');
+  const intent = () => service.opened[1]?.changes?.intent ?? assert.fail('the aggregator has no store');
   const settingsOf = async (vmid: number) => {
     const api = intent().resolveCluster({ cluster: 'lab' }).api;
     return (
@@ -235,7 +235,7 @@ describe('a document on a cluster with a past', () => {
       });
       assert.ok(status < 300, text);
     }
-    await service.opened[0]?.writeServices?.intent.allSettled();
+    await service.opened[0]?.changes?.intent.allSettled();
     assert.deepEqual(
       [...(await outcomes(deletion)), ...(await outcomes(...exported))],
       ['unchanged', 'guest_vanished'],

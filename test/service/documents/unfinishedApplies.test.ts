@@ -55,7 +55,7 @@ describe('a document that takes several steps', () => {
   after(() => service.stop());
 
   const world = () => worldOf(service, cluster);
-  const api = () => service.opened[0]?.writeServices?.intent.resolveCluster({ cluster }).api ?? assert.fail();
+  const api = () => service.opened[0]?.changes?.intent.resolveCluster({ cluster }).api ?? assert.fail();
   const diffsOf = (document: object) =>
     documentToDiffs(intentDocumentSchema.parse({ version: 1, cluster, guests: [], ...document }));
   const plan = async (document: object, person: keyof typeof people = 'mira') =>
@@ -307,7 +307,7 @@ describe('a document that takes several steps', () => {
       await apply(rules([0], [1]));
       const swapped = rules([1], [0]);
       assert.ok((await plan(swapped)).verdicts[0]?.findings.some(({ code }) => code === 'rule_suspended'));
-      const { runs } = service.opened[0]?.writeServices?.intent.store ?? assert.fail();
+      const { runs } = service.opened[0]?.changes?.intent.store ?? assert.fail();
       const { saveItem } = runs;
       runs.saveItem = async (run, item, event) => {
         if (item.ended_at_ms !== null) await runs.setControlFlags(run.run_uuid, { cancel_requested: 1 });

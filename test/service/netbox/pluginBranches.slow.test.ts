@@ -213,7 +213,7 @@ describe('a NetBox branch that is applied to Proxmox', () => {
       identity: identityOf('edge', 101),
       recovery: { source: 'lab', target: 'edge', isRunning: false },
     };
-    for (const { api } of world.opened.writeServices?.intent.clusters ?? [])
+    for (const { api } of world.opened.changes?.intent.clusters ?? [])
       Object.assign(api.copySources ?? {}, { listRecovered: async () => [recovered] });
     const wiki = await world.vm('old-wiki');
     world.branch.update(vmsPath, wiki, { start_on_boot: 'on' });

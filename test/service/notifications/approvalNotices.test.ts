@@ -55,7 +55,7 @@ describe('the notices about an approval request', () => {
       messagePattern(messages.requestApproved, { actor: 'tom' }),
     );
     await post('mira', `/${id}/execute`, target);
-    await service.opened[0]?.writeServices?.intent.allSettled();
+    await service.opened[0]?.changes?.intent.allSettled();
     assert.match(
       (await noticeOf(id))?.summary ?? '',
       messagePattern(messages.requestSucceeded, { actor: 'mira' }),

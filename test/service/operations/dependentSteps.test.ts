@@ -28,7 +28,7 @@ describe('steps that depend on earlier ones', () => {
     config.set('net0', 'virtio=BC:24:11:00:40:00,bridge=vmbr0,firewall=1,mtu=1400,tag=10');
   }
   const world = () => worldOf(service, 'lab');
-  const intentOf = (process: number) => service.opened[process]?.writeServices?.intent ?? assert.fail();
+  const intentOf = (process: number) => service.opened[process]?.changes?.intent ?? assert.fail();
   const post = (steps: object[], fields = {}) =>
     service.request('mira', 'POST', '/operate', { run_uuid: randomUUID(), cluster: 'lab', steps, ...fields });
   const finished = (uuid: unknown): Promise<IntentRun> =>

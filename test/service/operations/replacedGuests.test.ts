@@ -26,7 +26,7 @@ describe('a step whose guest an earlier step created', () => {
   /** Starts a run, and calls `meanwhile` when the result of its first step is being stored. */
   async function run(route: string, body: object, interruption: Interruption, meanwhile: () => void) {
     const aggregator = service.opened[0] ?? assert.fail();
-    const { store, cleanup } = aggregator.writeServices?.intent ?? assert.fail();
+    const { store, cleanup } = aggregator.changes?.intent ?? assert.fail();
     const { saveItem } = store.runs;
     store.runs.saveItem = async (owned, item, event) => {
       if (item.ended_at_ms === null) return saveItem(owned, item, event);

@@ -23,9 +23,9 @@ describe('drains on two aggregators that share a store', () => {
   afterEach(() => service.stop());
 
   const writeSideOf = (process: number) => {
-    const side = service.opened[process]?.writeServices;
-    assert.ok(side);
-    return side;
+    const side = service.opened[process];
+    assert.ok(side?.writeServices && side.changes);
+    return { ...side.writeServices, ...side.changes };
   };
   const post = async (key: string, route: string, body: object = {}, process = 1): Promise<number> => {
     const init = { method: 'POST', headers: { 'x-proxbox-api-key': key }, body: JSON.stringify(body) };

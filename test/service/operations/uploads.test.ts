@@ -208,7 +208,7 @@ describe('uploads', () => {
 
   it('ends an upload whose sender has vanished, or whose key was revoked', async () => {
     await start();
-    const { intent } = service.opened[0]?.writeServices ?? assert.fail();
+    const { intent } = service.opened[0]?.changes ?? assert.fail();
     const clock = new FakeClock();
     const uploads = new UploadService({
       journal: store().audit,

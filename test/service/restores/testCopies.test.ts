@@ -102,7 +102,8 @@ describe('the copies of a test restore', () => {
 
   it('are not exported, and lose their request when they are deleted in Proxmox', async () => {
     await test(2);
-    const { intent, store } = services();
+    const { store } = services();
+    const { intent } = service.opened[0]?.changes ?? assert.fail();
     const document = await exportDocument(intent.resolveCluster({ cluster: 'lab' }).api, 'lab', {});
     assert.deepEqual(document.match(/vmid: [67]0\d/g), ['vmid: 600', 'vmid: 601']);
     removeGuest(world, guestOf(700));

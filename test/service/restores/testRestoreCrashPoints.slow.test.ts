@@ -42,8 +42,7 @@ describe('an aggregator that is killed during a test restore', function () {
   for (const type of ['qemu', 'lxc'] as const)
     it(`never touches the original ${type} guest or starts a connected copy, before or after any write`, async () => {
       const world = worldOf(service, 'lab');
-      const cluster =
-        service.opened[0]?.writeServices?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail();
+      const cluster = service.opened[0]?.changes?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail();
       const guest = putGuest(world, { vmid: original, node, type, onboot: true, memoryGib: 0.125 });
       const backup = putBackup(world, original);
       const savedSettings = [...guest.config];

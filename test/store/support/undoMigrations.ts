@@ -1,9 +1,17 @@
 import { sql } from 'kysely';
+import { watchedTables } from '../../../src/aggregator/store/changes/storeChanges.ts';
 import type { Store } from '../../../src/aggregator/store/store.ts';
 import { emptyResumeColumns } from './emptyResumeColumns.ts';
 
 /** Reverts a store's schema to its state before a migration. */
-export async function undoMigrations({ db }: Store, from: '004' | '006'): Promise<void> {
+export async function undoMigrations({ db, dialect }: Store, from: '004' | '006'): Promise<void> {
+  if (dialect === 'postgres') await sql`drop function proxbox_announce_change cascade`.execute(db);
+  else {
+    for (const table of watchedTables)
+      for (const verb of ['insert', 'update', 'delete'])
+        await sql.raw(`drop trigger ${table}_announce_${verb}`).execute(db);
+    await db.schema.dropTable('table_versions').execute();
+  }
   for (const table of [
     'audit_open',
     'live_marker',

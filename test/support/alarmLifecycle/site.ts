@@ -66,6 +66,12 @@ export class Site extends SimulatedCluster {
   readonly config: AggregatorConfigInput;
   /** Called for each new aggregator, before time passes. */
   onDidStart: () => unknown = () => undefined;
+  /** Whether new aggregators load changes on first use, as in a bundle. */
+  loadsOnDemand = false;
+  /** Called for each message that {@link recordedChannel} receives. */
+  onDidReceive: (events: readonly IncidentEvent[]) => void = () => undefined;
+  /** Creates the random numbers of a new aggregator. */
+  createRandom = (): (() => number) => this.random.fork('aggregator').next;
   #spare: SimulatedCluster | null = null;
   readonly #intercept: Interceptor;
   #aggregator: OpenedAggregator | null = null;
@@ -155,8 +161,9 @@ export class Site extends SimulatedCluster {
       config: this.#resolveConfig(),
       clock: this.clock,
       logger: this.logger,
-      random: this.random.fork('aggregator').next,
+      random: this.createRandom(),
       allowedHosts: null,
+      loadsOnDemand: this.loadsOnDemand,
       clients: {
         pve: ({ origin }) =>
           origin === spareOrigin
@@ -257,5 +264,6 @@ export class Site extends SimulatedCluster {
     if (name !== recordedChannel.name) return;
     this.sent.push(...events);
     this.messageCount += 1;
+    this.onDidReceive(events);
   }
 }

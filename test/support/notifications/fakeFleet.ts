@@ -7,6 +7,7 @@ import {
   approvalNotice,
   type PendingApprovalRequest,
 } from '../../../src/aggregator/changes/workflows/notices/approvalNotice.ts';
+import type { StoreChanges } from '../../../src/aggregator/store/changes/storeChanges.ts';
 import type { OutboxStore } from '../../../src/aggregator/store/records/outboxStore.ts';
 import type { Clock } from '../../../src/base/clock.ts';
 import { deepEqual } from '../../../src/base/deepEqual.ts';
@@ -85,6 +86,7 @@ export class FakeFleet {
     store: OutboxStore,
     channelOf: (name: string) => Channel,
     clusters = ['prod'],
+    changes?: StoreChanges,
   ): FakeAggregator {
     let isAlive = true;
     let heartbeatAtMs = Number.NEGATIVE_INFINITY;
@@ -129,6 +131,7 @@ export class FakeFleet {
         },
       },
       store: { ...store, claim: whileAlive(store.claim), save: whileAlive(store.save) },
+      changes,
       heartbeatReceiver: {
         async request() {
           heartbeatAtMs = clock.now();

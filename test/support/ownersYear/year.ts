@@ -15,6 +15,7 @@ import { fingerprintOf, listBackups } from './siteTruth.ts';
 const settleMs = 120_000;
 const retryMs = 90 * dayMs;
 const maxRemediesPerVisit = 12;
+const evidenceTickMs = 1_000;
 
 /** The steps of which a year consists: work in Proxmox, work in Proxbox, and days without either. */
 export class Year {
@@ -141,9 +142,16 @@ export class Year {
     if (remedy === undefined || !(await followRemedy(site, cluster, remedy))) return null;
     await site.run(60_000);
     judge.observe('proxbox');
-    const problems = await listProblems(site);
-    const isOfferedAgain = problems.some((row) => row.id === id && row.remedy?.command === remedy.command);
-    if (isOfferedAgain && fingerprintOf(site.clusters) === before) {
+    const isFutile = (rows: readonly Problem[]): boolean =>
+      rows.some((row) => row.id === id && row.remedy?.command === remedy.command) &&
+      fingerprintOf(site.clusters) === before;
+    let problems = await listProblems(site);
+    if (isFutile(problems)) {
+      // The minute ends with its only round. The evidence of a task that it finds is read on the next tick.
+      await site.clock.advance(evidenceTickMs);
+      problems = await listProblems(site);
+    }
+    if (isFutile(problems)) {
       site.story.add('futileRemedy', `${remedy.title} for ${kind}`);
       this.#postponed.set(`${cluster} ${kind} ${remedy.title}`, {
         untilMs: site.clock.now() + retryMs,

@@ -9,7 +9,7 @@ export const hostAggregatorIn =
   (vmid: number): Step =>
   (site) => {
     const macs = parseNics(Object.fromEntries(site.guest(vmid).config)).flatMap(({ mac }) => mac ?? []);
-    const { api } = site.aggregator.writeServices?.intent.clusters[0] ?? assert.fail();
+    const { api } = site.aggregator.changes?.intent.clusters[0] ?? assert.fail();
     api.localMacAddresses = async () => macs;
   };
 

@@ -5,8 +5,8 @@ import { chmodSync, existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { waitUntil } from '../../../scripts/lib/processes.ts';
 import { nullLogger } from '../../../src/base/logger.ts';
-import { childServiceMessages } from '../../../src/extension/childServiceMessages.ts';
-import { createSocketFolder, demoAddress } from '../../../src/extension/demo/demoAddress.ts';
+import { createSocketFolder, localAddress } from '../../../src/client/sharing/localSocket.ts';
+import { sharingMessages } from '../../../src/client/sharing/sharingMessages.ts';
 import { DemoHost, lingerMs } from '../../../src/extension/demo/demoHost.ts';
 import type { DemoServices } from '../../../src/extension/demo/demoServices.ts';
 import { joinDemo, stopDemo } from '../../../src/extension/demo/sharedDemo.ts';
@@ -58,7 +58,7 @@ describe('DemoHost', () => {
     waitUntil('the host to wait for a window', () => clock.pendingTimers === 1, 5_000, 5);
 
   beforeEach(() => {
-    address = demoAddress([randomUUID()]);
+    address = localAddress('demo', [randomUUID()]);
     clock = new FakeClock();
     hosts = [];
     running = 0;
@@ -154,11 +154,11 @@ describe('DemoHost', () => {
     chmodSync(path.dirname(address), 0o755);
     await assert.rejects(
       open(),
-      messagePattern(childServiceMessages.folderNotPrivate, { folder: path.dirname(address) }),
+      messagePattern(sharingMessages.folderNotPrivate, { folder: path.dirname(address) }),
     );
     await assert.rejects(
       join(),
-      messagePattern(childServiceMessages.folderNotPrivate, { folder: path.dirname(address) }),
+      messagePattern(sharingMessages.folderNotPrivate, { folder: path.dirname(address) }),
     );
     assert.equal(running, 0);
   });

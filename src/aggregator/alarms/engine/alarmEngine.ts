@@ -102,11 +102,13 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
       onDidChange: this.onDidChange,
     };
     this.#source = disposables.add(new CollectorSource(collector, clock));
-    this.model = disposables.add(new FleetModel(clock, backgroundBudget));
+    this.model = disposables.add(new FleetModel(clock, { backgroundBudget, isQuiet: true }));
     this.#predictions = disposables.add(new PredictionMonitor(this.model, clock));
     this.#findings = disposables.add(new FindingsMonitor(this.model, clock, () => disarmedLimitMs));
     this.model.alarms.setOngoing((id) => this.#storedStartTimes.has(stripConnectionId(id, ownConnectionId)));
     disposables.add(this.model.onDidChangeSync(() => this.#scheduleEvaluation()));
+    // A round without news runs no rule, but it can confirm that an alarm has ended.
+    disposables.add(this.#source.store.onDidChange(() => this.#scheduleEvaluation()));
     disposables.add(this.#predictions.onDidFinish(() => this.#scheduleEvaluation()));
     disposables.add(
       this.model.errors.onDidFail(({ clusterId, part, error }) =>

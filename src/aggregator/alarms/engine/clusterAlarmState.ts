@@ -110,8 +110,10 @@ export class ClusterAlarmState {
       !this.#isOutdated &&
       ruleAlarms === previousInputs?.ruleAlarms &&
       this.#haveSameStartTimes(previousInputs.storedStartTimes, storedStartTimes)
-    )
+    ) {
+      this.#forgetEnded(this.#alarms, hasEnded);
       return false;
+    }
     this.#isOutdated = false;
     this.#firstEvaluationMs ??= nowMs;
     const firstEvaluationMs = this.#firstEvaluationMs;
@@ -143,9 +145,8 @@ export class ClusterAlarmState {
       };
     });
     this.#displays = new Map(rows.map(({ alarm, source, display }) => [alarm.id, { source, display }]));
-    const current = new Set(rows.map(({ alarm }) => alarm.id));
-    for (const [id, alarm] of this.#openAlarms)
-      if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
+    const alarms = rows.map(({ alarm }) => alarm);
+    this.#forgetEnded(alarms, hasEnded);
     const streamed = rows.map(({ alarm, display, source: { evidence, explainedBy } }) => ({
       ...alarm,
       display,
@@ -160,9 +161,16 @@ export class ClusterAlarmState {
     };
     if (deepEqual(update, this.#update)) return false;
     this.#update = update;
-    this.#alarms = rows.map(({ alarm }) => alarm);
+    this.#alarms = alarms;
     for (const alarm of this.#alarms) this.#openAlarms.set(alarm.id, alarm);
     return true;
+  }
+
+  #forgetEnded(alarms: readonly FleetAlarm[], hasEnded: ClusterEvaluation['hasEnded']): void {
+    if (alarms === this.#alarms && alarms.length === this.#openAlarms.size) return;
+    const current = new Set(alarms.map(({ id }) => id));
+    for (const [id, alarm] of this.#openAlarms)
+      if (!current.has(id) && hasEnded(alarm)) this.#openAlarms.delete(id);
   }
 
   /** Reuses the display of an unchanged alarm, because converting and comparing a thousand guest IDs is slow. */

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import { Poller } from '../../../base/poller.ts';
+import { untilTick } from '../../../base/sharedTick.ts';
 import type { StoreState } from '../../../contract/http/metaRoutes.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
@@ -41,11 +42,11 @@ export function watchStore(
   const disposables = new DisposableStore();
   let alarm: FleetAlarm | null = null;
   const poller: Poller = new Poller(clock, async () => {
-    const state = await health.check(probeTimeoutMs);
+    const state = await health.monitor(probeTimeoutMs);
     alarm = state === 'ok' || state === 'none' ? null : storeAlarm(state, alarm?.sinceMs ?? clock.now());
     if (!poller.isDisposed) alarms.setServerAlarms('store', alarm === null ? [] : [alarm]);
     if (alarm === null && !collector.isPolling) poller.stop();
-    return intervalMs;
+    return untilTick(clock, intervalMs);
   });
   // Only a probe shows that a failure from before a restart has ended.
   alarms.setServerAlarms('store', [], ({ kind }) => kind === 'storeFailed');

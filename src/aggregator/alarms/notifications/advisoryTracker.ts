@@ -27,11 +27,17 @@ export class AdvisoryTracker {
   readonly #clock: Clock;
   /** Since when each advisory has had something to send, by incident key, on the monotonic clock. */
   #pendingSinceMs = new Map<string, number>();
+  #isAwaitingEnd = false;
 
   constructor(ledger: ChannelLedger, view: AlarmView, clock: Clock) {
     this.#ledger = ledger;
     this.#view = view;
     this.#clock = clock;
+  }
+
+  /** Whether the last evaluation has left a message to be sent later. */
+  get isSettling(): boolean {
+    return this.#pendingSinceMs.size > 0 || this.#isAwaitingEnd;
   }
 
   /**
@@ -47,6 +53,7 @@ export class AdvisoryTracker {
   ): IncidentEvent[] {
     const nowMs = this.#clock.monotonicMs();
     const active = new Map(advisories.map((alarm) => [incidentKey(alarm), alarm]));
+    this.#isAwaitingEnd = false;
     const ends = [...this.#ledger.incidents.values()].flatMap((incident) =>
       incident.advisory === undefined
         ? []
@@ -97,6 +104,7 @@ export class AdvisoryTracker {
       coversCluster(filter, cluster) &&
       (cluster === null || this.#view.hasCluster(cluster));
     const current = isWatched ? alarm : undefined;
+    this.#isAwaitingEnd ||= current === undefined && !memory.isClosed && tracksIncidents(filter);
     if (isWatched && current === undefined && !this.#view.canConfirmEnd(incident.alarm)) return [];
     const atMs = this.#clock.now();
     const present = new Set(current === undefined ? [] : factsOf(current));

@@ -50,6 +50,11 @@ export class ChannelLedger {
     return [...this.#outbox.values()];
   }
 
+  /** Whether an incident or an event differs from the store. */
+  get hasUnsavedRecords(): boolean {
+    return this.#changedIncidents.size + this.#confirmedIncidents.size + this.#changedEntries.size > 0;
+  }
+
   /** The open incidents whose last change is not in the store. */
   get unsavedIncidents(): Incident[] {
     return [...this.#changedIncidents].flatMap((key) => this.#incidents.get(key) ?? []);

@@ -3,6 +3,7 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import type { Logger } from '../../../base/logger.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
+import type { StoreChanges } from '../../store/changes/storeChanges.ts';
 import { type ChannelFailure, incidentKey } from '../../store/records/incident.ts';
 import type { OutboxStore } from '../../store/records/outboxStore.ts';
 import type { AlarmView } from './alarmView.ts';
@@ -23,6 +24,9 @@ import { coversCluster, type ResolvedChannel } from './resolveNotifications.ts';
 export interface ChannelWorkerOptions {
   readonly view: AlarmView;
   readonly store: OutboxStore;
+  readonly changes: StoreChanges | undefined;
+  /** Called when `isSettling` may have changed outside an evaluation. */
+  readonly onDidWork: () => void;
   /** Identifies this process in leases. */
   readonly owner: string;
   /** Returns the clusters whose alarms this process would detect now. */
@@ -67,6 +71,8 @@ export class ChannelWorker {
   #outdatedBeforeMs = Number.NEGATIVE_INFINITY;
   /** When this process became the sender, on the monotonic clock. */
   #takeoverAtMs = Number.NEGATIVE_INFINITY;
+  /** Whether the last evaluation has ignored an outage until its data is current. */
+  #hasOutdatedAlarms = false;
 
   constructor(config: ResolvedChannel, options: ChannelWorkerOptions) {
     this.#options = options;
@@ -79,6 +85,7 @@ export class ChannelWorker {
       outages: this.#outages,
       clusters: () =>
         this.#isEvaluating ? options.monitoredClusters().filter((cluster) => this.covers(cluster)) : [],
+      onDidPoll: options.onDidWork,
       onWillMerge: ({ incidents }) => this.#tracker?.willAdopt(incidents),
       onAcquired: (ledger, savedAtMs) => this.#takeOver(ledger, savedAtMs),
     });
@@ -93,6 +100,14 @@ export class ChannelWorker {
   /** Whether the channel's state has been loaded, without which {@link failure} is unknown. */
   get isLoaded(): boolean {
     return this.#lease.ledger !== null || this.#lease.isHeld;
+  }
+
+  /** Whether the channel needs further evaluations, even if the alarms stay the same. */
+  get isSettling(): boolean {
+    if (!this.#isEvaluating || this.failure !== null || this.gaps.length > 0 || !this.#outages.isEmpty)
+      return true;
+    if (this.#lease.ledger === null) return false;
+    return this.#tracker?.isSettling === true || this.#evidence.isAwaitingEvidence || this.#hasOutdatedAlarms;
   }
 
   get status(): ChannelStatus {
@@ -182,6 +197,11 @@ export class ChannelWorker {
     this.#sender = this.#createSender();
   }
 
+  /** Makes this process the sender, even if another one is. */
+  seize(): Promise<void> {
+    return this.#lease.seize();
+  }
+
   async dispose(): Promise<void> {
     await this.#sender.dispose();
     await this.#lease.dispose();
@@ -189,7 +209,13 @@ export class ChannelWorker {
 
   #createSender(): OutboxSender {
     const channel = this.#options.openChannel(this.#config);
-    return new OutboxSender({ ...this.#options, name: this.#config.name, channel, lease: this.#lease });
+    return new OutboxSender({
+      ...this.#options,
+      name: this.#config.name,
+      channel,
+      lease: this.#lease,
+      onDidFail: this.#options.onDidWork,
+    });
   }
 
   /** Starts sending after acquiring the lease. */
@@ -210,11 +236,13 @@ export class ChannelWorker {
   #currentAlarms(ledger: ChannelLedger): readonly FleetAlarm[] {
     const { view, clock } = this.#options;
     const alarms = selectForChannel(view.all(), this.#config);
+    this.#hasOutdatedAlarms = false;
     if (clock.monotonicMs() - this.#takeoverAtMs > freshDataTimeoutMs) return alarms;
     const isOutdated = (alarm: FleetAlarm): boolean =>
       isOutage(alarm) &&
       !ledger.incidents.has(incidentKey(alarm)) &&
       this.#readAtMs(alarm) <= this.#outdatedBeforeMs;
+    this.#hasOutdatedAlarms = alarms.some(isOutdated);
     return alarms.filter((alarm) => !isOutdated(alarm));
   }
 

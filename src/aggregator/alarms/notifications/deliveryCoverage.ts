@@ -26,6 +26,11 @@ export function undeliverableClusters({ workers, clusters }: CoverageInputs): (s
 export class CoverageAlarms {
   #sinceMs = new Map<string, number>();
 
+  /** Whether the last evaluation has found a gap. */
+  get hasGaps(): boolean {
+    return this.#sinceMs.size > 0;
+  }
+
   /** Whether an alarm is absent only because its delay has started again, as after a restart. */
   isPending({ kind, subject }: FleetAlarm): boolean {
     return kind === 'clusterNotCovered' && this.#sinceMs.has(subject);

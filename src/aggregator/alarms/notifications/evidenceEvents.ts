@@ -19,6 +19,10 @@ export class EvidenceEvents {
     this.#view = view;
   }
 
+  get isAwaitingEvidence(): boolean {
+    return this.#awaited.size > 0;
+  }
+
   /** Returns the events with their evidence, followed by those that bring the evidence of earlier events. */
   add(
     events: readonly IncidentEvent[],

@@ -13,6 +13,8 @@ export interface HeartbeatOptions {
   readonly intervalMs: number;
   /** Whether an outage would be detected and reported now. */
   readonly isMonitoring: () => boolean;
+  /** Called after a request has failed. */
+  readonly onDidFail?: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -63,6 +65,7 @@ export class Heartbeat implements Disposable {
     const count = (this.#failures?.count ?? 0) + 1;
     this.#failures = { count, sinceMs: this.#failures?.sinceMs ?? clock.now(), reason: error.message };
     if (count <= failureAlarmThreshold) logger.warn('cannot send the heartbeat', { cause: error.message });
+    this.#options.onDidFail?.();
     return count < failureAlarmThreshold ? retryDelayMs : intervalMs;
   }
 }

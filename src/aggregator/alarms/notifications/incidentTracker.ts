@@ -95,6 +95,8 @@ export class IncidentTracker {
   #adopted: { readonly keys: ReadonlySet<string>; readonly untilMs: number } | null = null;
   /** The pending changes by incident key. Times are monotonic. */
   #pending = new Map<string, { readonly state: PendingChange; readonly sinceMs: number }>();
+  /** Whether the last evaluation has left an incident open without its alarm. */
+  #isAwaitingEnd = false;
 
   constructor(ledger: ChannelLedger, view: AlarmView, clock: Clock) {
     this.#ledger = ledger;
@@ -107,9 +109,22 @@ export class IncidentTracker {
     this.#advisories = new AdvisoryTracker(ledger, view, clock);
   }
 
+  /** Whether the time or the state of polling can change the next evaluation, although the alarms stay the same. */
+  get isSettling(): boolean {
+    return (
+      this.#isAwaitingEnd ||
+      this.#pending.size + this.#explained.size > 0 ||
+      !this.#outages.isEmpty ||
+      this.#related.hasCounterparts ||
+      this.#advisories.isSettling ||
+      [...this.#holds.values()].some(({ reason, cause }) => reason === 'unreachable' || cause !== undefined)
+    );
+  }
+
   /** Keeps stored incidents that are new to this process open, until their alarms could have been raised again. */
   willAdopt(stored: readonly Incident[]): void {
     const keys = new Set(stored.map(({ key }) => key).filter((key) => !this.#ledger.incidents.has(key)));
+    this.#isAwaitingEnd = true;
     this.#adopted = { keys, untilMs: this.#clock.monotonicMs() + storeLoadMs };
   }
 
@@ -218,6 +233,7 @@ export class IncidentTracker {
       else holds.set(incidentKey(start.alarm), hold);
     }
 
+    this.#isAwaitingEnd = open.some(({ key }) => !activeByKey.has(key));
     const ended: EndedIncident[] = [];
     for (const incident of open) {
       const { key, alarm } = incident;

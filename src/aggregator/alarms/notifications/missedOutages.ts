@@ -31,6 +31,10 @@ export class ObservedOutages {
     this.#clock = clock;
   }
 
+  get isEmpty(): boolean {
+    return this.#own.size + this.stored.length === 0;
+  }
+
   /** Records the current alarms. Returns whether an outage has begun. */
   update(): boolean {
     const alarms = this.#view.all();

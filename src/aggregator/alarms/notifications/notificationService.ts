@@ -4,8 +4,10 @@ import { deepEqual } from '../../../base/deepEqual.ts';
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
 import { Poller } from '../../../base/poller.ts';
+import { tickMs, untilTick } from '../../../base/sharedTick.ts';
 import type { ChannelTestResult } from '../../../contract/alarms/notificationRoutes.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { StoreChanges } from '../../store/changes/storeChanges.ts';
 import type { OutboxStore } from '../../store/records/outboxStore.ts';
 import type { AlarmFeed } from '../engine/alarmFeed.ts';
 import type { AlarmView } from './alarmView.ts';
@@ -17,8 +19,8 @@ import { channelAlarm, channelAlarmId, heartbeatAlarm } from './deliveryAlarms.t
 import { CoverageAlarms, type CoverageInputs, undeliverableClusters } from './deliveryCoverage.ts';
 import type { AlarmDelivery } from './deliveryStatus.ts';
 import { Heartbeat, type HeartbeatOptions } from './heartbeat.ts';
-import { isNoticeKind, type Notice } from './noticeKinds.ts';
-import { NoticePoller } from './noticePoller.ts';
+import { isNoticeKind } from './noticeKinds.ts';
+import { type ListNotices, NoticeReader } from './noticeReader.ts';
 import { type ClusterContact, OwnConnectivity } from './ownConnectivity.ts';
 import type { FindCounterparts } from './relatedAlarms.ts';
 import type { ResolvedChannel, ResolvedHeartbeat, ResolvedNotifications } from './resolveNotifications.ts';
@@ -51,9 +53,11 @@ export interface NotificationServiceOptions {
   /** Default: no cluster shares anything with another. */
   readonly findCounterparts?: FindCounterparts;
   readonly store: OutboxStore;
+  /** Without it, the store is polled. */
+  readonly changes?: StoreChanges | undefined;
   readonly onStoreError?: (error: unknown) => void;
   /** Returns the notices about work in the store, such as requests that wait for a second person. */
-  readonly listNotices: () => Promise<readonly Notice[]>;
+  readonly listNotices: ListNotices;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: () => number;
@@ -64,7 +68,9 @@ export interface NotificationServiceOptions {
 }
 
 /** How often settle times are checked. A change of the alarms is evaluated immediately. */
-const tickMs = 500;
+const settleTickMs = 500;
+/** How often the alarms are evaluated while nothing is pending, so that a missed change hides no alarm. */
+const idleIntervalMs = 30_000;
 /** How long the state of a channel is kept after it was removed from the configuration. */
 const unusedChannelRetentionMs = 7 * 86_400_000;
 
@@ -78,9 +84,17 @@ export class NotificationService {
   readonly #coverageAlarms = new CoverageAlarms();
   #heartbeat: { readonly config: ResolvedHeartbeat; readonly sender: Heartbeat } | null = null;
   /** Everything that runs only while a channel or a heartbeat is configured. */
-  #running: { readonly noticePoller: NoticePoller; readonly disposables: DisposableStore } | null = null;
+  #running: {
+    readonly noticeReader: NoticeReader;
+    readonly ticker: Poller;
+    readonly disposables: DisposableStore;
+  } | null = null;
   #pendingUpdate: Promise<void> = Promise.resolve();
   #channels: readonly ResolvedChannel[] = [];
+  /** Whether the last tick has left nothing pending. */
+  #isIdle = false;
+  /** The clusters of the last tick that evaluated the alarms, and its time on the monotonic clock. */
+  #evaluated = { clusters: '', atMs: Number.NEGATIVE_INFINITY };
   #isDisposed = false;
 
   constructor(options: NotificationServiceOptions) {
@@ -88,10 +102,10 @@ export class NotificationService {
     this.#options = options;
     this.#connectivity = new OwnConnectivity(polling, options.clock);
     this.#view = {
-      all: (): readonly FleetAlarm[] => [...alarms.all(), ...(this.#running?.noticePoller.notices ?? [])],
+      all: (): readonly FleetAlarm[] => [...alarms.all(), ...(this.#running?.noticeReader.notices ?? [])],
       canConfirmEnd: (alarm) =>
         isNoticeKind(alarm.kind)
-          ? this.#running?.noticePoller.isCurrent === true
+          ? this.#running?.noticeReader.isCurrent === true
           : alarms.canConfirmEnd(alarm) && !this.#coverageAlarms.isPending(alarm),
       statusReadAtMs: (key) => alarms.statusReadAtMs(key),
       isIncomplete: (key) => alarms.isIncomplete(key),
@@ -145,6 +159,12 @@ export class NotificationService {
     return this.#pendingUpdate;
   }
 
+  /** Makes this process the sender of all its channels, even if another one is. */
+  async seizeChannels(): Promise<void> {
+    await this.#pendingUpdate;
+    await Promise.all([...this.#workers.values()].map((worker) => worker.seize()));
+  }
+
   /** Waits briefly for messages that are being sent, and hands the channels over to other aggregators. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
@@ -153,7 +173,7 @@ export class NotificationService {
   }
 
   async #apply({ channels, heartbeat }: ResolvedNotifications): Promise<void> {
-    const { store, onStoreError, clock, logger, random } = this.#options;
+    const { store, changes, onStoreError, clock, logger, random } = this.#options;
     const names = channels.map(({ name }) => name);
     this.#channels = channels;
     const removed = [...this.#workers].filter(([name]) => !names.includes(name));
@@ -163,6 +183,8 @@ export class NotificationService {
     const options = {
       view: this.#view,
       store,
+      changes,
+      onDidWork: () => this.#wakeIfNeeded(),
       owner: this.#owner,
       openChannel: open,
       onStoreError,
@@ -178,6 +200,7 @@ export class NotificationService {
     });
     this.#setHeartbeat(heartbeat);
     this.#publishFailures();
+    this.#wake();
     await Promise.all([...updates, ...removed.map(([, worker]) => worker.dispose())]);
     if (names.length > 0)
       void store
@@ -190,28 +213,67 @@ export class NotificationService {
     this.#running?.disposables.dispose();
     this.#running = null;
     if (!isRunning) return;
-    const { alarms, polling, listNotices, clock } = this.#options;
+    const { alarms, polling, listNotices, changes, clock } = this.#options;
     const disposables = new DisposableStore();
     this.#connectivity.start();
     disposables.add(polling.watch());
     let lastEvaluatedAlarms = alarms.all();
     disposables.add(
       alarms.onDidChange(() => {
-        if (alarms.all() === lastEvaluatedAlarms) return;
-        lastEvaluatedAlarms = alarms.all();
-        this.#evaluate();
+        if (alarms.all() !== lastEvaluatedAlarms) {
+          lastEvaluatedAlarms = alarms.all();
+          this.#evaluate();
+        }
+        this.#wakeIfNeeded();
       }),
     );
-    const ticker = new Poller(clock, async () => {
+    const ticker = disposables.add(new Poller(clock, async () => this.#tick()));
+    const onDidChange = (): void => {
+      this.#evaluate();
+      this.#wakeIfNeeded();
+    };
+    const noticeReader = disposables.add(new NoticeReader({ listNotices, changes, clock, onDidChange }));
+    this.#running = { noticeReader, ticker, disposables };
+    this.#isIdle = false;
+    ticker.start(settleTickMs);
+  }
+
+  /** Evaluates the alarms if that is necessary, and returns the delay until the next tick. */
+  #tick(): number {
+    const { polling, clock } = this.#options;
+    const nowMs = clock.monotonicMs();
+    if (!this.#isIdle || this.#isSettling() || nowMs + tickMs - this.#evaluated.atMs > idleIntervalMs) {
+      // A change during the evaluation must not start another tick.
+      this.#isIdle = false;
+      this.#evaluated = { clusters: polling.clusters().join(), atMs: nowMs };
       this.#evaluate();
       this.#publishFailures();
-      return tickMs;
-    });
-    disposables.add(ticker).start(tickMs);
-    this.#running = {
-      noticePoller: disposables.add(new NoticePoller(listNotices, clock)),
-      disposables,
-    };
+      // The last tick before a pause must cover the alarms that it has just published.
+      if (!this.#isSettling()) this.#evaluate();
+      this.#isIdle = !this.#isSettling();
+    } else this.#connectivity.update();
+    return this.#isIdle ? untilTick(clock) : settleTickMs;
+  }
+
+  /** Whether something is pending, so that an evaluation can have a new result although the alarms stay the same. */
+  #isSettling(): boolean {
+    return (
+      [...this.#workers.values()].some(({ isSettling }) => isSettling) ||
+      this.#heartbeat?.sender.failure != null ||
+      this.#coverageAlarms.hasGaps ||
+      this.#options.polling.clusters().join() !== this.#evaluated.clusters
+    );
+  }
+
+  #wakeIfNeeded(): void {
+    if (this.#isIdle && this.#isSettling()) this.#wake();
+  }
+
+  /** Returns to the quick ticks. */
+  #wake(): void {
+    if (!this.#isIdle) return;
+    this.#isIdle = false;
+    void this.#running?.ticker.pollNow();
   }
 
   #setHeartbeat(config: ResolvedHeartbeat | null): void {
@@ -222,7 +284,14 @@ export class NotificationService {
     const { clock, logger } = this.#options;
     const isMonitoring = (): boolean => this.#isMonitoring();
     const receiver = this.#options.heartbeatReceiver ?? new HttpReceiver(config.target, clock);
-    const sender = new Heartbeat({ receiver, intervalMs: config.intervalMs, isMonitoring, clock, logger });
+    const sender = new Heartbeat({
+      receiver,
+      intervalMs: config.intervalMs,
+      isMonitoring,
+      onDidFail: () => this.#wakeIfNeeded(),
+      clock,
+      logger,
+    });
     this.#heartbeat = { config, sender };
   }
 

@@ -78,6 +78,10 @@ export class Outages {
   readonly #byKey = new Map<string, Outage>();
   #byCluster = new Map<string | null, Outage[]>();
 
+  get isEmpty(): boolean {
+    return this.#byKey.size === 0;
+  }
+
   /**
    * @param activeAlarms the current alarms.
    * @param announcedAlarms the alarms of the open incidents, which may not be raised while a cluster is unreachable.

@@ -16,6 +16,8 @@ export interface OutboxSenderOptions {
   readonly name: string;
   readonly channel: Channel;
   readonly lease: ChannelLease;
+  /** Called after an attempt has failed. */
+  readonly onDidFail: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly random: () => number;
@@ -158,6 +160,7 @@ export class OutboxSender {
       cause: error.message,
       retryInMs: delayMs,
     });
+    this.#options.onDidFail();
     return error;
   }
 }

@@ -62,6 +62,11 @@ export class RelatedAlarms {
     this.#incidents = incidents;
   }
 
+  /** Whether it remembers counterparts, which it forgets some time after their last evaluation. */
+  get hasCounterparts(): boolean {
+    return this.#known.size > 0;
+  }
+
   /** Starts an evaluation. The clusters that the channel does not watch have no effect on it. */
   update(isWatched: (object: ClusterObject) => boolean, nowMs: number): void {
     this.#isWatched = isWatched;

@@ -12,6 +12,8 @@ import type {
 } from '../../../contract/model/alarms/acknowledgement.ts';
 import { hasExpired } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
+import type { StoreChanges } from '../../store/changes/storeChanges.ts';
+import { StoreReader, untilChanged } from '../../store/changes/storeReader.ts';
 import type { Store } from '../../store/store.ts';
 import { retentionMs, trimToLimits } from './acknowledgementLimits.ts';
 import { withCurrentWindow } from './silenceWindow.ts';
@@ -27,6 +29,7 @@ interface ConfiguredCluster {
 export interface SuppressionPublisherOptions {
   /** Without a store, only the marks from the configuration are published. */
   readonly store: {
+    readonly changes?: StoreChanges;
     readonly acknowledgements: Pick<Store['acknowledgements'], 'list'>;
     readonly silences: Pick<Store['silences'], 'listSilences' | 'listMarks'>;
     readonly dismissals: Pick<Store['dismissals'], 'list'>;
@@ -37,10 +40,10 @@ export interface SuppressionPublisherOptions {
   readonly logger: Logger;
 }
 
-/** The minimum time between reloads from the store, which pick up other aggregators' changes. */
-const reloadIntervalMs = 2_000;
-/** The same for dismissals, which are not urgent. */
-const dismissalIntervalMs = 30_000;
+const tables = ['acknowledgements', 'silences', 'off_marks', 'attention_dismissals'] as const;
+
+/** The minimum time between reloads that pick up other aggregators' changes, and between checks of what has expired. */
+const intervalMs = 2_000;
 
 /** Publishes acknowledgments, silences and marks in the cluster records, where the alarm rules and clients read them. */
 export class SuppressionPublisher implements Disposable {
@@ -49,24 +52,35 @@ export class SuppressionPublisher implements Disposable {
   readonly onDidPublishServerSuppressions = this.#publishEmitter.event;
   readonly #options: SuppressionPublisherOptions;
   readonly #subscription: Disposable;
+  readonly #reader: StoreReader;
   #configured: readonly ConfiguredCluster[];
   #acknowledgements: ReadonlyMap<string | null, readonly SharedAcknowledgement[]> = new Map();
   #silences: ReadonlyMap<string | null, readonly Silence[]> = new Map();
   #marks: ReadonlyMap<string | null, readonly IntentionallyOffMark[]> = new Map();
   #dismissals: ReadonlyMap<string | null, readonly Dismissal[]> = new Map();
-  #dismissalsReadMs = Number.NEGATIVE_INFINITY;
   /** The acknowledgments that have ended but may still be stored, as `<cluster> <time> <alarm>`. */
   readonly #withdrawn = new Set<string>();
-  #reloadedMs = Number.NEGATIVE_INFINITY;
+  #checkedMs = Number.NEGATIVE_INFINITY;
   #lastReload: Promise<void> = Promise.resolve();
-  #pendingReloads = 0;
+  #isFailing = false;
   #isDisposed = false;
 
   constructor(options: SuppressionPublisherOptions) {
     this.#options = options;
     this.#configured = options.clusters;
-    // Reload on record changes instead of on a timer, so that the store is read only while clusters are being polled.
-    this.#subscription = options.collector.onDidChange(() => this.#reloadIfDue());
+    const { store, collector, clock, logger } = options;
+    const read = (): Promise<number> =>
+      this.reload().then(
+        () => untilChanged,
+        (error: unknown) => {
+          if (!this.#isFailing) logger.warn('could not read the silences', { error });
+          this.#isFailing = true;
+          return 0;
+        },
+      );
+    this.#reader = new StoreReader({ changes: store?.changes, tables, clock, intervalMs, read });
+    if (store !== null) this.#reader.invalidate();
+    this.#subscription = collector.onDidChange(() => this.#checkExpiry());
   }
 
   /** Returns a cluster's active suppressions, as of the last reload. `null` selects the aggregator itself. */
@@ -95,17 +109,11 @@ export class SuppressionPublisher implements Disposable {
   }
 
   /** Reads the store and publishes the result. Reloads run in sequence, so an older result never replaces a newer one. */
-  reload({ withDismissals = true } = {}): Promise<void> {
-    this.#reloadedMs = this.#options.clock.monotonicMs();
-    if (withDismissals) this.#dismissalsReadMs = this.#reloadedMs;
-    this.#pendingReloads += 1;
+  reload(): Promise<void> {
     this.#lastReload = this.#lastReload
       .catch(() => undefined)
-      .then(() => this.#read(withDismissals))
-      .finally(() => {
-        this.#pendingReloads -= 1;
-        this.#publish();
-      });
+      .then(() => this.#read())
+      .finally(() => this.#publish());
     return this.#lastReload;
   }
 
@@ -129,16 +137,18 @@ export class SuppressionPublisher implements Disposable {
   dispose(): void {
     this.#isDisposed = true;
     this.#subscription.dispose();
+    this.#reader.dispose();
     this.#publishEmitter.dispose();
   }
 
-  async #read(withDismissals: boolean): Promise<void> {
+  async #read(): Promise<void> {
     const { store, clock } = this.#options;
     if (store === null || this.#isDisposed) return;
     this.#acknowledgements = await store.acknowledgements.list(clock.now() - retentionMs);
     this.#silences = await store.silences.listSilences();
     this.#marks = await store.silences.listMarks();
-    if (withDismissals) this.#dismissals = await store.dismissals.list(clock.now());
+    this.#dismissals = await store.dismissals.list(clock.now());
+    this.#isFailing = false;
     const stored = new Set(
       [...this.#acknowledgements].flatMap(([cluster, items]) =>
         items.map((item) => acknowledgementKey(cluster, item)),
@@ -159,13 +169,13 @@ export class SuppressionPublisher implements Disposable {
     else this.#options.collector.setSuppressions(cluster, suppressions);
   }
 
-  #reloadIfDue(): void {
-    const { clock, logger } = this.#options;
-    if (this.#pendingReloads > 0 || clock.monotonicMs() - this.#reloadedMs < reloadIntervalMs) return;
-    const withDismissals = clock.monotonicMs() - this.#dismissalsReadMs >= dismissalIntervalMs;
-    this.reload({ withDismissals }).catch((error: unknown) =>
-      logger.warn('could not read the silences', { error }),
-    );
+  /** Publishes again, because suppressions start and expire with the time, and clusters can be added. */
+  #checkExpiry(): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    if (nowMs - this.#checkedMs < intervalMs) return;
+    this.#checkedMs = nowMs;
+    // The collector is still publishing its change.
+    queueMicrotask(() => this.#publish());
   }
 }
 

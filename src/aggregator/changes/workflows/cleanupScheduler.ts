@@ -2,9 +2,13 @@ import type { Clock } from '../../../base/clock.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/logger.ts';
+import { Poller } from '../../../base/poller.ts';
+import { untilTick } from '../../../base/sharedTick.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import { StoreReader, untilChanged } from '../../store/changes/storeReader.ts';
 import type { AuditRow } from '../../store/database/schema.ts';
 import type { IntentStore } from '../../store/repositories/intentStore.ts';
+import { maxLeaseMs } from '../../store/repositories/leaseExpiry.ts';
 import { orphanedAfterMs, orphanedEntryResult } from '../execution/runs/orphanedAuditEntries.ts';
 import type { ApprovalService } from './approvals/approvalService.ts';
 import type { ApproverCheck } from './approvals/approverCheck.ts';
@@ -23,9 +27,11 @@ export interface CleanupSchedulerOptions {
   readonly executor: RequestExecutor;
   readonly recovery: RecoverRunOptions;
   readonly syncClock: () => Promise<void>;
-  /** Delay between rounds. */
+  /** Delay between rounds while anything is unfinished. */
   readonly intervalMs: number;
 }
+
+const tables = ['audit', 'deletion_requests', 'intent_runs'] as const;
 
 /**
  * Runs background cleanup: expires approval requests, removes leftover tags, and takes over the runs, requests and journal
@@ -36,23 +42,41 @@ export class CleanupScheduler implements Disposable {
   readonly #options: CleanupSchedulerOptions;
   /** Work in progress, keyed by its subject. */
   readonly #inProgress = new Map<string, Promise<void>>();
-  #timer: Disposable | null = null;
-  #isDisposed = false;
+  readonly #reader: StoreReader;
+  /** Keeps the store's clock synchronized between rounds, because it stops while this machine is suspended. */
+  readonly #clockPoller: Poller;
+  /** Whether the last round has found work, or could not look for it. */
+  #hasWork = false;
 
   constructor(options: CleanupSchedulerOptions) {
     this.#options = options;
+    const { store, clock, intervalMs, syncClock } = options;
+    const read = async (): Promise<number> => {
+      await this.runOnce();
+      return this.#hasWork || (await this.#hasUnfinishedRecords()) ? 0 : untilChanged;
+    };
+    // What has just been written needs no cleanup yet.
+    const delayMs = intervalMs / 2;
+    this.#reader = new StoreReader({ changes: store.changes, tables, clock, intervalMs, delayMs, read });
+    this.#clockPoller = new Poller(clock, async () => {
+      await syncClock().catch(() => undefined);
+      return untilTick(clock, intervalMs);
+    });
   }
 
   start(): void {
-    void this.runOnce().finally(() => this.#schedule());
+    void this.#reader.refresh();
+    this.#clockPoller.start(this.#options.intervalMs);
   }
 
   /** Starts all work that is due. Never rejects. */
   async runOnce(): Promise<void> {
     const { store, journal, clock, requests, executor, recovery, syncClock, logger } = this.#options;
+    this.#hasWork = false;
     try {
       await syncClock();
     } catch (error) {
+      this.#hasWork = true;
       // Without a reliable clock, no lease may be treated as expired.
       return logger.error('could not read the time from the store', { error });
     }
@@ -122,13 +146,15 @@ export class CleanupScheduler implements Disposable {
   }
 
   dispose(): void {
-    this.#isDisposed = true;
-    this.#timer?.dispose();
+    this.#reader.dispose();
+    this.#clockPoller.dispose();
   }
 
-  #schedule(): void {
-    if (this.#isDisposed) return;
-    this.#timer = this.#options.clock.setTimeout(() => this.start(), this.#options.intervalMs);
+  /** Returns whether a run or a journal entry is open, and would be abandoned if its process died. */
+  async #hasUnfinishedRecords(): Promise<boolean> {
+    const { store, journal, clock } = this.#options;
+    const runs = await store.runs.listAbandoned(clock.now() + maxLeaseMs);
+    return runs.length > 0 || (await journal.listOpenBefore(Number.MAX_SAFE_INTEGER)).length > 0;
   }
 
   /** Starts work for each item found. An item that fails is retried in the next round and does not block the others. */
@@ -142,7 +168,8 @@ export class CleanupScheduler implements Disposable {
     try {
       for (const item of await find()) {
         const name = keyOf(item);
-        if (this.#isDisposed) return;
+        this.#hasWork = true;
+        if (this.#reader.isDisposed) return;
         if (this.#inProgress.has(name)) continue;
         const work = handle(item)
           .catch((error: unknown) =>
@@ -152,6 +179,7 @@ export class CleanupScheduler implements Disposable {
         this.#inProgress.set(name, work);
       }
     } catch (error) {
+      this.#hasWork = true;
       logger.error(`could not look up the ${description}`, { error });
     }
   }

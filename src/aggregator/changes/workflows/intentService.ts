@@ -278,7 +278,9 @@ export class IntentService {
 
   /** Resolves when this process has no runs or approved requests in progress. */
   async allSettled(): Promise<void> {
-    await Promise.all([this.runs.allSettled(), this.executor.allSettled()]);
+    // Either kind of work can start while the other is awaited.
+    while (this.runs.isBusy || this.executor.isBusy)
+      await Promise.all([this.runs.allSettled(), this.executor.allSettled()]);
   }
 
   /** Stops starting new work, and resolves when the work in progress has stopped. */

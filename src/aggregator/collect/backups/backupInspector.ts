@@ -29,8 +29,12 @@ const readsPerGuest = 3;
 const maxPollDelayMs = minuteMs;
 /** A batch ends early on a slow storage, so that it does not keep one of the node's API workers busy. */
 const maxBatchMs = 15_000;
-/** The pause after a batch, depending on whether any guest's verdict is still open. */
-const pausesMs = { urgent: 2_000, routine: 30_000 };
+/** The pause after a batch: while a verdict is open, otherwise, and before first inspections of backups that count already. */
+const pausesMs = { urgent: 2_000, routine: 30_000, first: 60_000 };
+/** Beyond this many guests, an open verdict does not speed up a first inspection, which starts processes on the node. */
+const maxFastFirstInspections = 100;
+/** While further batches are waiting, the due guests are selected and the results are saved only this often. */
+const backlogIntervalMs = 2 * minuteMs;
 /** When a guest is compared again although it has no new backup. */
 const maxAgesMs = { usable: 24 * 60 * minuteMs, other: 30 * minuteMs };
 /** A first failure is retried early, because only a second one is reported. */
@@ -87,6 +91,9 @@ export class BackupInspector {
   #shareTimer: Disposable | null = null;
   #followUp: Disposable | null = null;
   #followUpEndMs = Number.NEGATIVE_INFINITY;
+  /** The due guests that the last batch has left. */
+  #backlog: { readonly vmids: readonly number[]; readonly untilMs: number } | null = null;
+  #savedAtMs = Number.NEGATIVE_INFINITY;
   #isDisposed = false;
   #nextPollMs = Number.NEGATIVE_INFINITY;
 
@@ -162,6 +169,7 @@ export class BackupInspector {
 
   /** Ends the pause, because a list has changed. */
   wake(): void {
+    this.#backlog = null;
     if (Number.isFinite(this.#nextPollMs)) this.#nextPollMs = Number.NEGATIVE_INFINITY;
   }
 
@@ -173,16 +181,23 @@ export class BackupInspector {
     let pauseMs = pausesMs.routine;
     try {
       await this.#restore();
-      const due = this.#dueGuests();
+      const { vmids, untilMs } = this.#takeBacklog();
       const guestMs = readsPerGuest * this.#throttle.intervalMs;
       const batchSize = Math.min(maxBatchSize, Math.ceil(pausesMs.routine / guestMs));
+      const guests = new Map(this.#options.records().guests.map((guest) => [guest.vmid, guest]));
+      const due = vmids.flatMap((vmid) => guests.get(vmid) ?? []);
       const next = due[batchSize];
+      this.#backlog =
+        next === undefined ? null : { vmids: due.slice(batchSize).map(({ vmid }) => vmid), untilMs };
       const isUrgent = next !== undefined && this.#isUrgent(next);
       if (next !== undefined)
-        pauseMs = Math.max(isUrgent ? pausesMs.urgent : pausesMs.routine, batchSize * guestMs);
+        pauseMs = Math.max(isUrgent ? pausesMs.urgent : this.#routinePauseMs(next), batchSize * guestMs);
       // Routine batches of the full size need less than a share, so they do not slow down other reads.
       this.#setSharing(isUrgent || (next !== undefined && batchSize < maxBatchSize), maxBatchMs + pauseMs);
-      await this.#inspectAndSave(due.slice(0, batchSize));
+      const isCutShort = !(await this.#inspectAll(due.slice(0, batchSize)));
+      if (isCutShort) this.#backlog = null;
+      const isRecent = clock.monotonicMs() - this.#savedAtMs < backlogIntervalMs;
+      if (next === undefined || !isRecent) await this.#save();
     } finally {
       this.#nextPollMs = clock.monotonicMs() + pauseMs;
     }
@@ -192,7 +207,10 @@ export class BackupInspector {
   async read(vmid?: number): Promise<void> {
     await this.#restore();
     const due = this.#dueGuests().filter((guest) => vmid === undefined || guest.vmid === vmid);
-    if (due.length <= maxOnDemand) await this.#inspectAndSave(due);
+    if (due.length <= maxOnDemand) {
+      await this.#inspectAll(due);
+      await this.#save();
+    }
     if (vmid !== undefined || due.length === 0) return;
     this.#followUpEndMs = this.#options.clock.monotonicMs() + maxFollowUpMs;
     this.#scheduleFollowUp();
@@ -310,12 +328,29 @@ export class BackupInspector {
     }, pausesMs.routine);
   }
 
-  async #inspectAndSave(guests: readonly Guest[]): Promise<void> {
+  /** Returns the VMIDs that are due, without visiting all guests for each batch. */
+  #takeBacklog(): { readonly vmids: readonly number[]; readonly untilMs: number } {
+    const nowMs = this.#options.clock.monotonicMs();
+    // Selecting the guests also adopts the inspections from before a restart.
+    if (this.#backlog !== null && nowMs < this.#backlog.untilMs && this.#restored.size === 0)
+      return this.#backlog;
+    return { vmids: this.#dueGuests().map(({ vmid }) => vmid), untilMs: nowMs + backlogIntervalMs };
+  }
+
+  /** Returns whether the time was enough for all guests. */
+  async #inspectAll(guests: readonly Guest[]): Promise<boolean> {
     const { clock } = this.#options;
     const endMs = clock.monotonicMs() + maxBatchMs;
-    for (const guest of guests)
-      if (!this.#isDisposed && clock.monotonicMs() < endMs) await this.inspect(guest);
+    for (const guest of guests) {
+      if (this.#isDisposed || clock.monotonicMs() >= endMs) return false;
+      await this.inspect(guest);
+    }
+    return true;
+  }
+
+  async #save(): Promise<void> {
     if (this.#isDisposed) return;
+    this.#savedAtMs = this.#options.clock.monotonicMs();
     const current = [...this.#inspections.keys()].flatMap(
       (vmid) => this.#inspectionOf(vmid)?.savedForm ?? [],
     );
@@ -392,13 +427,16 @@ export class BackupInspector {
     return (this.#options.profiles.get(vmid)?.disks.length ?? 0) > 1;
   }
 
+  #routinePauseMs({ vmid, backup }: Guest): number {
+    const isFirst = !this.#inspections.has(vmid) && this.#inspections.size >= maxFastFirstInspections;
+    return isFirst && backup?.state === 'usable' ? pausesMs.first : pausesMs.routine;
+  }
+
   /** Only an inspection shows which of several disks a backup contains. */
   #isUrgent({ vmid, backup }: Guest): boolean {
-    return (
-      backup?.state !== 'usable' ||
-      this.#inspectionOf(vmid)?.hasFinding === true ||
-      this.#hasSeveralDisks(vmid)
-    );
+    const last = this.#inspectionOf(vmid);
+    if (backup?.state === 'usable') return last?.hasFinding === true || this.#hasSeveralDisks(vmid);
+    return last !== undefined || this.#restored.has(vmid) || this.#inspections.size < maxFastFirstInspections;
   }
 
   #inspectionOf(vmid: number): Inspection | undefined {

@@ -162,19 +162,30 @@ export class BackupInventory {
     return [...new Map(all.map((row) => [row.name, row])).values()];
   }
 
-  /** Keeps rows that the next save will remove or replace. Returns whether they are stored. */
+  /**
+   * Keeps rows that the next save will remove or replace. Returns whether they are stored.
+   *
+   * @param areDistinct whether two rows that look alike are known to be of different guests.
+   */
   async keepVanished(
     cluster: string,
     saved: SavedCluster,
     rows: readonly VanishedGuest[],
+    areDistinct: (a: VanishedGuest, b: VanishedGuest) => boolean,
     timeoutMs: number,
   ): Promise<boolean> {
     let isStored = false;
     const write = async (): Promise<void> => {
       const before = await this.loadVanished(cluster);
-      const guests = new Map(before.guests.map((row) => [vanishedKey(row), row]));
-      for (const row of rows)
-        if (isNewLoss(row, guests.get(vanishedKey(row)))) guests.set(vanishedKey(row), row);
+      const guests = groupBy(before.guests, vanishedKey);
+      for (const row of rows) {
+        const kept = guests.get(vanishedKey(row)) ?? [];
+        const open = kept.filter(({ loss }) => loss === 'suspected' || loss === 'confirmed');
+        // A row is offered again for as long as it stays among the saved guests.
+        const isKept = kept.some(({ lastSeenMs }) => lastSeenMs === row.lastSeenMs);
+        if (!isKept && open.every((other) => areDistinct(other, row)))
+          guests.set(vanishedKey(row), [...open, row]);
+      }
       const value: VanishedGuests = {
         nodes: saved.hardware.nodes.map((node) =>
           withLargestSizes(
@@ -182,7 +193,7 @@ export class BackupInventory {
             before.nodes.find(({ name }) => name === node.name),
           ),
         ),
-        guests: [...guests.values()],
+        guests: [...guests.values()].flat(),
         storages: [
           ...new Map([...before.storages, ...saved.storages].map((row) => [row.name, row])).values(),
         ],
@@ -336,10 +347,18 @@ function vanishedKey({ vmid, name, profile }: SavedGuest): string {
   return `${vmid} ${name} ${profile?.networks[0]?.mac}`;
 }
 
-/** A row is offered again for as long as it stays among the saved guests. */
-function isNewLoss(row: VanishedGuest, kept: VanishedGuest | undefined): boolean {
-  if (kept === undefined) return true;
-  return kept.lastSeenMs !== row.lastSeenMs && kept.loss !== 'suspected' && kept.loss !== 'confirmed';
+/**
+ * Returns the rows that a recovery cannot tell from another guest with their VMID, name and MAC address. It restores
+ * only the latest such guest that has a backup.
+ */
+export function findLookAlikes(rows: readonly VanishedGuest[]): Set<VanishedGuest> {
+  const rank = (row: VanishedGuest): number =>
+    (row.loss === 'dismissed' ? 0 : 2) + Number(hasKnownBackup(row));
+  return new Set(
+    [...groupBy(rows, vanishedKey).values()].flatMap((alike) =>
+      alike.toSorted((a, b) => rank(b) - rank(a) || b.lastSeenMs - a.lastSeenMs).slice(1),
+    ),
+  );
 }
 
 /** A loss can be noticed several times, and by then the node reports its new hardware and empty storages. */

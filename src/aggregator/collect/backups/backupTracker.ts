@@ -8,6 +8,7 @@ import type { FailedBackup } from '../../../contract/model/storage/failedBackup.
 import { withFailedThaws } from '../../../contract/model/storage/failedThaw.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import type { ClusterTask } from '../../store/records/historyStore.ts';
+import { type Measure, unmeasured } from '../polling/cpuMeter.ts';
 import { unresolvedFailures, unresolvedThaws } from './backupFailures.ts';
 import type { BackupListing } from './backupListing.ts';
 import { BackupReader, type BackupReaderOptions } from './backupReader.ts';
@@ -27,8 +28,14 @@ import {
 /** How long the first result waits for the content of the storages. A backup server can take minutes. */
 const firstContentTimeoutMs = 2_000;
 
+/** In a larger cluster, results that change no verdict are published in batches, because each summary visits all guests. */
+const maxUnbatchedGuests = 500;
+const batchIntervalMs = 30_000;
+
 export interface BackupTrackerOptions extends BackupReaderOptions {
   readonly changed: () => void;
+  /** Counts the evaluation of the guests. */
+  readonly measure?: Measure;
 }
 
 /** Finds the owners of the backups that their VMIDs do not explain, and gives the result to the reader. */
@@ -55,8 +62,8 @@ export class BackupTracker implements Disposable {
   #summary: BackupSummary = { failed: null, status: null };
   #storagesToList: ReadonlyMap<string, boolean> = new Map();
   #availability: ReadonlyMap<number, BackupAvailability> = new Map();
-  /** The records behind the summary, or the reader's revision while only tasks are tracked. */
-  #published: ClusterBackups | number | null = null;
+  /** The versions behind the summary. While only tasks are tracked, both are the reader's revision. */
+  #published: { readonly results: unknown; readonly verdicts: unknown; readonly atMs: number } | null = null;
   #publishedTasksVersion: number | null = null;
   /** Whether the jobs and the nodes' histories are being read. */
   #isReadingAll = false;
@@ -66,7 +73,7 @@ export class BackupTracker implements Disposable {
   constructor(options: BackupTrackerOptions) {
     this.#options = options;
     this.reader = new BackupReader(options);
-    this.records = new BackupRecords(this.reader);
+    this.records = new BackupRecords(this.reader, options.measure);
   }
 
   get summary(): BackupSummary {
@@ -154,14 +161,23 @@ export class BackupTracker implements Disposable {
     // A task that arrived meanwhile has no log yet. The next update reads it.
     if (this.#isDisposed || tasksVersion !== reader.tasksVersion) return;
     if (backups !== null) this.surveyor?.update(backups, false).catch(this.#options.internalError);
-    const source = backups ?? reader.revision;
+    const { measure = unmeasured, clock } = this.#options;
+    const results = backups?.results ?? reader.revision;
+    const verdicts = backups?.verdicts ?? results;
+    const last = this.#published;
+    const canWait =
+      last?.verdicts === verdicts &&
+      reader.records.guests.length > maxUnbatchedGuests &&
+      clock.monotonicMs() - last.atMs < batchIntervalMs;
     // A read that fails changes no record.
     const { isPending = false, readFailure = null } = this.#summary.status ?? {};
     const haveReadsChanged =
       backups !== null &&
       ((isPending && !awaitsFirstReads(backups)) || readFailure !== findReadFailure(backups));
-    if (source !== this.#published || haveReadsChanged) this.#publish(backups);
-    this.#published = source;
+    if ((results !== last?.results && !canWait) || haveReadsChanged) {
+      measure(() => this.#publish(backups));
+      this.#published = { results, verdicts, atMs: clock.monotonicMs() };
+    }
     this.#publishedTasksVersion = tasksVersion;
   }
 

@@ -1,4 +1,5 @@
 import { parseJson } from '../../../base/parseJson.ts';
+import { cacheUntilChanged } from '../../store/changes/storeReader.ts';
 import {
   type GuestMove,
   originalsIn,
@@ -19,6 +20,10 @@ export type NewVolumes = TrackedSettings['newVolumes'];
 
 /** What the store knows about one cluster's backups, and Proxmox does not. Methods reject if the store fails. */
 export interface StoredEvidence {
+  /** The same evidence for periodic readers. It is read again only after a change, so it can lag by two seconds. */
+  readonly cached?: Required<Pick<StoredEvidence, 'originals' | 'moves' | 'lastTests' | 'newVolumes'>> & {
+    testedBackups(): Promise<TestedBackup[]>;
+  };
   /** The guests that were recovered elsewhere. */
   originals?(): Promise<RecoveredGuest[]>;
   /** The guests that were moved away from a lost node. */
@@ -40,19 +45,32 @@ export interface StoredEvidence {
   newVolumes(): Promise<Map<number, NewVolumes>>;
 }
 
+type EvidenceStore = Pick<Store, 'changes' | 'recoveries' | 'restoreTests' | 'history' | 'backupInventories'>;
+
 const maxEvents = 200;
 const idPattern = /(?:[\da-f]{2}:){5}[\da-f]{2}|(?<=uuid=)[\da-f-]+/g;
 
 /** Returns the stored evidence about a cluster. */
-export function storedEvidenceOf(
-  {
-    restoreTests,
-    history,
-    backupInventories,
-    recoveries,
-  }: Pick<Store, 'recoveries' | 'restoreTests' | 'history' | 'backupInventories'>,
+export function storedEvidenceOf(store: EvidenceStore, cluster: string): StoredEvidence {
+  const { changes } = store;
+  const live = liveEvidenceOf(store, cluster);
+  const recoveryTables = ['recoveries', 'intent_runs', 'intent_run_items'] as const;
+  return {
+    ...live,
+    cached: {
+      originals: cacheUntilChanged(changes, recoveryTables, live.originals),
+      moves: cacheUntilChanged(changes, recoveryTables, live.moves),
+      lastTests: cacheUntilChanged(changes, ['restore_tests'], live.lastTests),
+      testedBackups: cacheUntilChanged(changes, ['tested_backups'], live.testedBackups),
+      newVolumes: cacheUntilChanged(changes, ['guest_settings'], live.newVolumes),
+    },
+  };
+}
+
+function liveEvidenceOf(
+  { restoreTests, history, backupInventories, recoveries }: EvidenceStore,
   cluster: string,
-): StoredEvidence {
+): Required<Omit<StoredEvidence, 'cached'>> {
   return {
     originals: async () => originalsIn(cluster, await recoveries.listGuests(cluster)),
     moves: () => recoveries.listMoves(cluster),

@@ -161,13 +161,14 @@ export class StoredEvidenceCache {
 
   /** Reads the results if that is due. Another aggregator may have stored one. */
   async poll(): Promise<void> {
-    if (this.#reading !== null || this.#options.clock.monotonicMs() >= this.#nextPollMs) await this.refresh();
+    if (this.#reading !== null || this.#options.clock.monotonicMs() >= this.#nextPollMs)
+      await this.refresh({ allowsCache: true });
   }
 
-  async refresh(): Promise<void> {
+  async refresh({ allowsCache = false } = {}): Promise<void> {
     if (this.source === null) return;
     this.#nextPollMs = this.#options.clock.monotonicMs() + pollIntervalMs;
-    this.#reading ??= this.#read(this.source).finally(() => {
+    this.#reading ??= this.#read(this.source, allowsCache).finally(() => {
       this.#reading = null;
     });
     await this.#attempt(this.#reading);
@@ -180,12 +181,13 @@ export class StoredEvidenceCache {
     if (hasChanged) this.#options.changed();
   }
 
-  async #read(source: StoredEvidence): Promise<void> {
+  async #read(source: StoredEvidence, allowsCache: boolean): Promise<void> {
     if (this.#ownership === null && source.ownership !== undefined)
       this.#useOwnership(await source.ownership());
-    const lastTests = await source.lastTests();
-    const backups = groupBy(await source.testedBackups(), ({ vmid }) => vmid);
-    const newVolumes = await source.newVolumes();
+    const results = (allowsCache && source.cached) || source;
+    const lastTests = await results.lastTests();
+    const backups = groupBy(await results.testedBackups(), ({ vmid }) => vmid);
+    const newVolumes = await results.newVolumes();
     const hasChanged =
       !deepEqual([...newVolumes], [...this.#newVolumes]) ||
       !deepEqual([...backups], [...this.#backups]) ||

@@ -98,10 +98,8 @@ export function jobMembers(
 }
 
 /** Summarizes the cluster for its record. */
-export function summarizeCluster(
-  { inputs, guests }: ClusterBackups,
-  membership: JobMembership,
-): BackupStatus {
+export function summarizeCluster(backups: ClusterBackups, membership: JobMembership): BackupStatus {
+  const { inputs, guests } = backups;
   const { index, nodes, nodeState, jobsProblem, isPoolVisible } = inputs.jobs.inputs;
   const { evaluators, selectionProblem, stalledBackups } = inputs.jobs;
   const { content } = inputs.reader;
@@ -130,7 +128,7 @@ export function summarizeCluster(
   const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
   const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
   const exposed = inputs.reader.stored.ownership?.exposed ?? [];
-  const readFailure = findReadFailure({ inputs, guests });
+  const readFailure = findReadFailure(backups);
   const problems = [
     jobsProblem,
     selectionProblem,
@@ -153,7 +151,7 @@ export function summarizeCluster(
     ),
     withoutBackupCount: results.filter((isUsable) => isUsable === false).length,
     ...(readFailure !== null && { readFailure }),
-    ...(awaitsFirstReads({ inputs, guests }) && { isPending: true }),
+    ...(awaitsFirstReads(backups) && { isPending: true }),
     uncheckedCount: results.filter((isUsable) => isUsable === null).length,
     healthCounts: countHealths(
       guests.flatMap(({ guest, record }) => (needsBackup(guest) ? (record.backup.health ?? 'unknown') : [])),

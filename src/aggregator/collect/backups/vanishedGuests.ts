@@ -8,7 +8,7 @@ import { attempts, replacesGuest } from '../tasks/lifecycleTasks.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask } from '../tasks/taskTypes.ts';
 import { type Relation, relateGuests } from '../vmids/relateGuests.ts';
 import { isArrival } from '../vmids/vmidLedger.ts';
-import { periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
+import { areOfOtherGuests, periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 import { lastIdentityOf, type SavedCluster, type SavedGuest, type VanishedGuest } from './backupInventory.ts';
 import type { BackupReader } from './backupReader.ts';
 
@@ -34,6 +34,13 @@ export function relateRow(
     { timeline, atSeconds, identity: lastIdentityOf(row), origin: mayLackEnd ? 'presumed' : 'own' },
     { timeline: reader.vmids.timelineOf(vmid), identity, idChanges },
   );
+}
+
+/** Whether the timeline shows that two rows with one VMID are of different guests. */
+export function areDistinctRows(reader: BackupReader, a: VanishedGuest, b: VanishedGuest): boolean {
+  const timeline = reader.vmids.timelineOf(a.vmid);
+  const periodOf = ({ lastSeenMs }: VanishedGuest) => periodAt(timeline, toNodeSeconds(timeline, lastSeenMs));
+  return areOfOtherGuests(periodOf(a), periodOf(b));
 }
 
 /** Whether a listed guest is the saved guest with its VMID. Its name decides only until its configuration has been read. */

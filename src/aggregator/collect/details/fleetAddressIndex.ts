@@ -23,7 +23,7 @@ const listTimeoutMs = 1_000;
 /** The address and disk indexes of all clusters. */
 export class FleetAddressIndex implements Disposable {
   readonly #collector: Pick<FleetCollector, 'records' | 'guestConfigCache'>;
-  readonly #throttle = new GuestReadThrottle(() => 0, guestIntervalMs);
+  readonly #throttle = new GuestReadThrottle(() => 1, guestIntervalMs);
   readonly #indexes = new Map<
     string,
     { readonly cache: GuestConfigCache; readonly index: GuestAddressIndex }

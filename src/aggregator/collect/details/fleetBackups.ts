@@ -83,7 +83,7 @@ export class FleetBackupReader implements Disposable {
   readonly #collector: Collector;
   readonly #sources: BackupSources | null;
   readonly #clock: Clock;
-  readonly #throttle = new GuestReadThrottle(() => 0, guestIntervalMs);
+  readonly #throttle = new GuestReadThrottle(() => 1, guestIntervalMs);
   readonly #readers = new Map<string, ClusterReaders>();
 
   /** @param sources without them, the report is empty. */

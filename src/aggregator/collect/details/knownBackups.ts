@@ -17,7 +17,7 @@ import type { BackupTracker } from '../backups/backupTracker.ts';
 import { excludedDisksOf } from '../backups/guestProfiles.ts';
 import { listGuestSetups, withSavedSetup } from '../backups/guestSetups.ts';
 import { withSavedCopies } from '../backups/savedCopies.ts';
-import { findVanished, matchesSavedRow } from '../backups/vanishedGuests.ts';
+import { areDistinctRows, findVanished, matchesSavedRow } from '../backups/vanishedGuests.ts';
 import type { StorageMaps } from '../hardware/storageMaps.ts';
 import { isBeingCreated } from '../tasks/lifecycleTasks.ts';
 
@@ -74,7 +74,15 @@ export async function updateKnownBackups(
   const unlisted = unlistedVmids(records.clusters[0]);
   const vanished = saved && readAtMs !== null ? findVanished(tracker.reader, saved) : [];
   const isKept =
-    !saved || vanished.length === 0 || (await inventory.keepVanished(key, saved, vanished, storeTimeoutMs));
+    !saved ||
+    vanished.length === 0 ||
+    (await inventory.keepVanished(
+      key,
+      saved,
+      vanished,
+      (a, b) => areDistinctRows(tracker.reader, a, b),
+      storeTimeoutMs,
+    ));
   // Any other saved guest that is not listed loses its row.
   const absent = [...(saved?.guests.values() ?? [])].filter(
     ({ vmid }) => readAtMs === null || unlisted.has(vmid),

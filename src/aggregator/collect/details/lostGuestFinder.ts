@@ -10,9 +10,14 @@ import type { PveGet } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { type GuestIdentity, toGuestIdentity } from '../../../pve/guestIdentity.ts';
 import { originalsIn, type RecoveryStore } from '../../store/repositories/recoveryRepository.ts';
-import { hasKnownBackup, lastIdentityOf, type VanishedGuest } from '../backups/backupInventory.ts';
+import {
+  findLookAlikes,
+  hasKnownBackup,
+  lastIdentityOf,
+  type VanishedGuest,
+} from '../backups/backupInventory.ts';
 import type { BackupReader } from '../backups/backupReader.ts';
-import { findMissing, findVanished } from '../backups/vanishedGuests.ts';
+import { areDistinctRows, findMissing, findVanished } from '../backups/vanishedGuests.ts';
 import type { LossResult } from '../guests/lostGuestSubject.ts';
 import { onlineNodesOf } from '../model/onlineNodes.ts';
 import { attempts, isBeingCreated } from '../tasks/lifecycleTasks.ts';
@@ -57,7 +62,16 @@ export class LostGuestFinder {
       const hidden = unlistedVmids(cluster?.unlisted?.isHidden ? cluster : undefined);
       for (const { vmid, node } of findMissing(reader, saved)) if (!hidden.has(vmid)) await readTasks(node);
       const vanished = findVanished(reader, saved);
-      if (vanished.length > 0 && !(await inventory.keepVanished(key, saved, vanished, storeTimeoutMs)))
+      if (
+        vanished.length > 0 &&
+        !(await inventory.keepVanished(
+          key,
+          saved,
+          vanished,
+          (a, b) => areDistinctRows(reader, a, b),
+          storeTimeoutMs,
+        ))
+      )
         return null;
     }
     let { guests } = await inventory.loadVanished(key);
@@ -72,7 +86,7 @@ export class LostGuestFinder {
       readTasks,
       candidatesFor: indexCandidates(reader, Math.min(...open.map(({ lastSeenMs }) => lastSeenMs))),
       identityOf: this.#createIdentityReader(key, reader, get),
-      isRecovered: await this.#readRecovered(key),
+      isRecovered: await this.#readRecovered(key, findLookAlikes(guests)),
     };
     const changes = new Map<VanishedGuest, VanishedGuest['loss'] | null>();
     for (const row of open) {
@@ -127,7 +141,10 @@ export class LostGuestFinder {
     };
   }
 
-  async #readRecovered(key: string): Promise<LossEvidence['isRecovered']> {
+  async #readRecovered(
+    key: string,
+    lookAlikes: ReadonlySet<VanishedGuest>,
+  ): Promise<LossEvidence['isRecovered']> {
     const { recoveries, sources, clusterKeys } = this.#options;
     const restored = (await recoveries?.listGuests(key)) ?? [];
     const replaced = new Set(originalsIn(key, restored));
@@ -149,6 +166,7 @@ export class LostGuestFinder {
       });
     const byMac = groupBy(elsewhere, ({ row }) => row.profile?.networks[0]?.mac);
     return (row) => {
+      if (lookAlikes.has(row)) return false;
       const identity = lastIdentityOf(row);
       return (
         (byVmid.get(row.vmid) ?? []).some(

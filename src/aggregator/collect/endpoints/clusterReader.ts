@@ -17,6 +17,7 @@ import { isMigratedToRules, isNotImplemented } from '../../../pve/pveClient.ts';
 import { pveMessages } from '../../../pve/pveMessages.ts';
 import { collectMessages } from '../collectMessages.ts';
 import type { ClusterReader, EndpointAddress, ListResult, ListTiming } from '../collector.ts';
+import { type Measure, unmeasured } from '../polling/cpuMeter.ts';
 import { toFleetError } from '../toFleetError.ts';
 import type { EndpointSet } from './endpointSet.ts';
 import { ListTimings } from './listTimings.ts';
@@ -73,6 +74,7 @@ export class PveClusterReader implements ClusterReader {
   readonly endpoints: EndpointSet;
   /** Periodic requests take turns in this queue, because opening another connection costs more than a request. */
   readonly queue: SerialQueue;
+  measureParsing: Measure = unmeasured;
   readonly #clock: Clock;
   readonly #singleFlight: SingleFlight<ListResult>;
   readonly #standaloneGuard = new StandaloneNodeGuard();
@@ -160,9 +162,9 @@ export class PveClusterReader implements ClusterReader {
     // `EndpointSet.getStatus` returns the status already parsed, because it also uses it to check each address.
     if (list === 'status') return this.#requestStatus() as Promise<PveList<List>>;
     const data = await this.endpoints.get(paths[list], this.#timings.timeoutMs(list), (chunks) =>
-      scanPveList(list, chunks, this.#lastParsed[list]),
+      this.measureParsing(() => scanPveList(list, chunks, this.#lastParsed[list])),
     );
-    const response = readPveList(list, data, this.#lastParsed[list]);
+    const response = this.measureParsing(() => readPveList(list, data, this.#lastParsed[list]));
     if (response !== null) this.#lastParsed[list] = response.parsed;
     return response;
   }

@@ -3,6 +3,7 @@ import type { Disposable } from '../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { RawRow } from '../../../pve/values.ts';
+import { type Measure, unmeasured } from '../polling/cpuMeter.ts';
 import { guestConfigMessages } from './guestConfigMessages.ts';
 import { createSharedReadSchedule, GuestConfigView, type SharedReadSchedule } from './guestConfigView.ts';
 import type { GuestLocation } from './guestQueue.ts';
@@ -19,6 +20,8 @@ export interface GuestConfigCacheOptions {
   readonly random: () => number;
   /** Limits background reads across all clusters. */
   readonly throttle?: GuestReadThrottle;
+  /** Counts the processing of each configuration. */
+  readonly measure?: Measure;
   /** Receives every configuration that a view reads. */
   readonly onDidRead?: (guest: GuestLocation, config: RawRow, includesPending: boolean) => void;
 }
@@ -51,6 +54,7 @@ export class GuestConfigCache implements Disposable {
   /** How often a user has refreshed the cluster. What was read on demand before that is due again. */
   refreshCount = 0;
   readonly #onDidRead: GuestConfigCacheOptions['onDidRead'];
+  readonly #measure: Measure;
   readonly #random: () => number;
   readonly #throttle: GuestReadThrottle;
   /** When this process last changed the snapshots or the settings of a guest, on the monotonic clock. */
@@ -65,12 +69,14 @@ export class GuestConfigCache implements Disposable {
     clock,
     random,
     onDidRead,
+    measure = unmeasured,
     throttle = new GuestReadThrottle(),
   }: GuestConfigCacheOptions) {
     this.get = get;
     this.getImmediately = getImmediately;
     this.clock = clock;
     this.#random = random;
+    this.#measure = measure;
     this.#onDidRead = onDidRead;
     this.#throttle = throttle;
   }
@@ -144,8 +150,10 @@ export class GuestConfigCache implements Disposable {
       onDidChange,
       read: async (guest) => {
         const config = await pveApi.guestConfig.read(get, { ...guest, current: currentOnly ? 1 : undefined });
-        this.#onDidRead?.(guest, config, !currentOnly);
-        const value = await derive(config, guest);
+        const value = await this.#measure(() => {
+          this.#onDidRead?.(guest, config, !currentOnly);
+          return derive(config, guest);
+        });
         if (value === null) throw new HttpFailure('unexpectedShape', '', guestConfigMessages.malformed());
         return value;
       },

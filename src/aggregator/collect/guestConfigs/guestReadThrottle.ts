@@ -6,15 +6,6 @@ const defaultClusterIntervalMs = 40;
 /** The minimum interval across all clusters. It reads 50,000 guests in about eight minutes without noticeable load. */
 const fleetIntervalMs = 10;
 
-/** Above this share of a CPU core, reads slow down proportionally so that polling rounds take priority. */
-const cpuLoadThreshold = 0.15;
-
-/**
- * The maximum interval during a slowdown. A longer pause would let the connection expire, and opening one costs more
- * than the slowdown saves.
- */
-const maxSlowIntervalMs = 3_000;
-
 /** With more clusters than this waiting for their first reads, those reads are throttled too. */
 const maxBurstingClusters = 10;
 
@@ -22,23 +13,21 @@ const maxBurstingClusters = 10;
 export class GuestReadThrottle {
   readonly #activeReaders = new Set<object>();
   readonly #urgentReaders = new Set<object>();
-  readonly #load: () => number;
+  readonly #slowdown: () => number;
   readonly #clusterIntervalMs: number;
 
   /**
-   * @param load returns the share of a CPU core that this process uses.
+   * @param slowdown returns the factor by which the rate of all clusters is reduced.
    * @param clusterIntervalMs the minimum interval between two reads in one cluster.
    */
-  constructor(load: () => number = () => 0, clusterIntervalMs = defaultClusterIntervalMs) {
-    this.#load = load;
+  constructor(slowdown: () => number = () => 1, clusterIntervalMs = defaultClusterIntervalMs) {
+    this.#slowdown = slowdown;
     this.#clusterIntervalMs = clusterIntervalMs;
   }
 
   /** The current minimum interval between two reads for each active cluster. */
   get intervalMs(): number {
-    const slowdown = Math.max(1, this.#load() / cpuLoadThreshold);
-    const sharedMs = fleetIntervalMs * this.#activeReaders.size;
-    return Math.max(this.#clusterIntervalMs, sharedMs, Math.min(sharedMs * slowdown, maxSlowIntervalMs));
+    return Math.max(this.#clusterIntervalMs, fleetIntervalMs * this.#activeReaders.size * this.#slowdown());
   }
 
   /** Whether urgent reads may follow each other without an interval. */

@@ -125,6 +125,14 @@ export function createMemoryHistory(maxRows: number, clock: Pick<Clock, 'now'> =
         if (event.atMs >= droppedBeforeMs && !rowsById.has(event.id)) rowsById.set(event.id, insert(event));
       return Promise.resolve(true);
     },
+    addBaselines(cluster, added) {
+      const skipped: number[] = [];
+      for (const [vmid, baseline] of added) {
+        if (baselines.has(`${cluster}/${vmid}`)) skipped.push(vmid);
+        else baselines.set(`${cluster}/${vmid}`, baseline);
+      }
+      return Promise.resolve(skipped);
+    },
     page: (filter, before, limit) => Promise.resolve(readPage(rows, filter, before, limit)),
 
     listRecordedSince: () =>

@@ -26,6 +26,7 @@ import {
 } from '../guestConfigs/pendingChanges.ts';
 import { computeCompleteness } from '../model/completeness.ts';
 import { GuestTasks } from '../tasks/guestTasks.ts';
+import { BaselineBatch } from './baselineBatch.ts';
 import { ConfigLogReader } from './configLogReader.ts';
 import { readOwnChanges } from './journalEntries.ts';
 import { findNewVolumes } from './newVolumes.ts';
@@ -54,6 +55,8 @@ const refreshAfterMs = { qemu: 60 * 60_000, lxc: 10 * 60_000, busy: 15_000 };
 const applyTimeoutMs = 60_000;
 /** Under these locks, a configuration is incomplete. */
 const incompleteLocks = ['create', 'clone', 'rollback', 'destroyed'];
+/** In a larger cluster, the first settings of the guests are stored in batches. */
+const maxUnbatchedGuests = 100;
 /** Limits for each guest. */
 const maxPendingLines = 200;
 const maxSources = 1_000;
@@ -78,6 +81,9 @@ export class SettingsRecorder implements Disposable {
   readonly #options: SettingsRecorderOptions;
   readonly #log: ConfigLogReader;
   readonly #view: GuestConfigView<ReadGuest>;
+  readonly #batch: BaselineBatch;
+  /** The guests whose last configuration a batch could not store. */
+  readonly #unsavedVmids = new Set<number>();
   readonly #guests = new Map<number, Guest>();
   readonly #changedVmids = new Set<number>();
   /** The lines that have not been compared with their guest's configuration, and when each was first read. */
@@ -95,6 +101,14 @@ export class SettingsRecorder implements Disposable {
     this.#view = options.cache.backgroundView({
       refreshAfterMs: (value) => value.refreshAfterMs,
       derive: (config, guest) => this.#compare(config, guest),
+    });
+    this.#batch = new BaselineBatch({
+      ...options,
+      cluster: options.key,
+      onDidSkip: (vmids) => {
+        for (const vmid of vmids) this.#unsavedVmids.add(vmid);
+        this.#view.invalidate(vmids);
+      },
     });
   }
 
@@ -142,6 +156,7 @@ export class SettingsRecorder implements Disposable {
   dispose(): void {
     this.#isReadable = false;
     this.#view.dispose();
+    this.#batch.dispose();
   }
 
   #pollLog(maxAgeMs: number): void {
@@ -213,13 +228,14 @@ export class SettingsRecorder implements Disposable {
     const previous = this.#view.entries.get(vmid);
     const done = { digest, refreshAfterMs: refreshAfterMs[kind] };
     const postponed = { digest: null, refreshAfterMs: refreshAfterMs.busy };
-    if (digest !== null && previous?.value.digest === digest && !this.#pending.has(vmid))
-      return previous.value;
+    const needsComparison = this.#pending.has(vmid) || this.#unsavedVmids.has(vmid);
+    if (digest !== null && previous?.value.digest === digest && !needsComparison) return previous.value;
     if (incompleteLocks.includes(values.lock ?? '')) return postponed;
 
     const settings = Object.fromEntries(
       Object.entries(values).map(([name, value]) => [name, redactSetting(name, value)]),
     );
+    await this.#batch.flush(vmid);
     const baseline = await store.baseline(key, vmid);
     // Another aggregator has read a later configuration.
     if (baseline !== null && baseline.readAtMs > readAtMs && baseline.readAtMs < readAtMs + clockSkewMs)
@@ -274,8 +290,16 @@ export class SettingsRecorder implements Disposable {
         readAtMs,
         afterMs,
       );
-      if (!(await store.saveSettings(key, vmid, next, events))) return postponed;
+      // After a failed batch, each guest is saved alone, so that a failing store makes its reads back off.
+      const isBatched =
+        baseline === null &&
+        events.length === 0 &&
+        !needsComparison &&
+        this.#guests.size > maxUnbatchedGuests;
+      if (isBatched) this.#batch.add(vmid, next);
+      else if (!(await store.saveSettings(key, vmid, next, events))) return postponed;
     }
+    this.#unsavedVmids.delete(vmid);
     this.#discard(vmid, read);
     return done;
   }
@@ -286,6 +310,8 @@ export class SettingsRecorder implements Disposable {
     const lines = [...(this.#pending.get(vmid)?.keys() ?? [])];
     const own = lines[0] === undefined ? [] : await this.#ownChanges(vmid, lines[0].atMs);
     const comparison = compareSettings(null, null, lines, own);
+    await this.#batch.flush(vmid);
+    this.#unsavedVmids.delete(vmid);
     await store.saveSettings(key, vmid, null, this.#toEvents(vmid, comparison, clock.now(), null));
     this.#discard(vmid, lines);
   }

@@ -33,6 +33,9 @@ import { quorumSections, RoundReads } from './roundReads.ts';
 
 /** Lists that rarely change are read once in this many rounds. */
 const fullRoundInterval = 6;
+const versionRoundInterval = 4 * fullRoundInterval;
+/** A round after a longer pause may be the only one that a request gets, so it skips no HA list. */
+const maxRoundGapMs = 15_000;
 
 /**
  * How long to wait for the other lists before publishing the quorum data, so that a fast cluster publishes one update
@@ -106,6 +109,7 @@ export class ClusterRounds {
   #firstLists: Promise<void> | null = null;
   #parts: ClusterParts = emptyParts;
   #round = 0;
+  #isHaOutdated = false;
   /** A changed status that was read between rounds. Reading it again could miss a short outage. */
   #checkedStatus: { readonly response: ListResult<'status'>; readonly atMs: number } | null = null;
   #pveVersion: string | null = null;
@@ -125,6 +129,9 @@ export class ClusterRounds {
     this.#loadBalancer = new LoadBalancerDetector(clock);
     this.#partitions = new PartitionFilter(clock, intervalMs);
     this.#clockJumps = new ClockJumpDetector(clock);
+    reader.endpoints.onDidWrite((path) => {
+      if (path.startsWith('/cluster/ha/')) this.invalidateHa();
+    });
   }
 
   get parts(): ClusterParts {
@@ -156,6 +163,11 @@ export class ClusterRounds {
     return this.#partitions.conflictingViews;
   }
 
+  /** Makes the next round read the HA lists, even on a host that does not use HA. */
+  invalidateHa(): void {
+    this.#isHaOutdated = true;
+  }
+
   /** Runs one round. It rejects only because of a bug. */
   run(): Promise<RoundOutcome> {
     const isFirst = this.#round === 0;
@@ -167,10 +179,10 @@ export class ClusterRounds {
     return outcome;
   }
 
-  /** Reads only the status. Resolves to `true` if the request failed, or if membership or quorum has changed. */
+  /** Reads only the status. Resolves to `true` if the request has begun to fail, or if membership or quorum has changed. */
   async hasStatusChanged(): Promise<boolean> {
     const result = await this.#reader.queue.run(() => this.#reader.read('status'));
-    if (result.state !== 'read') return true;
+    if (result.state !== 'read') return this.#parts.sections.status.state !== 'failed';
     if (!this.#hasMembershipChanged(result.parsed.rows)) return false;
     this.#checkedStatus = { response: result, atMs: this.#clock.monotonicMs() };
     return true;
@@ -204,13 +216,16 @@ export class ClusterRounds {
       isFullRound,
       onlyMyGuests: this.#reader.onlyMyGuests,
       hasEndpointChanged,
+      isHaOutdated: this.#isHaOutdated || this.freshness.ageMs > maxRoundGapMs,
     });
+    this.#isHaOutdated = false;
     if (!due.includes('managerStatus')) this.#parts = clearManagerStatus(this.#parts);
     const isFirst = this.#round === 0;
     const quorumRead = this.#readQuorum(due.filter((name) => !this.#lateSections.has(name)));
     // After the first round the version changes only with an upgrade, so it can wait in the queue.
     const version =
-      isFullRound && (isFirst ? this.#readVersion() : this.#reader.queue.run(() => this.#readVersion()));
+      (hasEndpointChanged || this.#round % versionRoundInterval === 0) &&
+      (isFirst ? this.#readVersion() : this.#reader.queue.run(() => this.#readVersion()));
     const reads = await quorumRead;
     const tasks = this.#hasNodeLeftUnexpectedly(reads.results)
       ? waitWithTimeout(this.#reader.read('tasks'), this.#clock, taskListTimeoutMs)

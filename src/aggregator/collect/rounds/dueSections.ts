@@ -16,11 +16,13 @@ export interface RoundContext {
   readonly isFullRound: boolean;
   /** Whether another endpoint has taken over since the version was read. */
   readonly hasEndpointChanged: boolean;
+  /** Whether HA may have changed unseen, as after a write, a refresh or a gap in polling. */
+  readonly isHaOutdated: boolean;
 }
 
 /** Returns the Proxmox lists to read in a polling round, in request order. */
 export function dueSections(context: RoundContext): SectionName[] {
-  if (context.onlyMyGuests === true) return ['status', 'resources'];
+  if (context.onlyMyGuests === true || maySkipHa(context)) return ['status', 'resources'];
   const { parts, records, isFullRound } = context;
   const { sections } = parts;
   // The quorum lists come first, followed by the slowest list.
@@ -47,6 +49,26 @@ export function dueSections(context: RoundContext): SectionName[] {
   return sections.resources.state === 'notLoaded'
     ? [...due.filter((name) => name !== 'resources'), 'resources']
     : due;
+}
+
+/**
+ * Whether this is a single host that has never used HA, so that its HA lists can wait for a full round. The guest list
+ * shows the first HA resource, because Proxmox fills `hastate` from the configuration until HA has a status.
+ */
+function maySkipHa({ parts, records, lateSections, isFullRound, isHaOutdated }: RoundContext): boolean {
+  const cluster = records.clusters[0];
+  return (
+    !isFullRound &&
+    !isHaOutdated &&
+    lateSections.size === 0 &&
+    cluster?.quorum.state === 'standalone' &&
+    cluster.master.state === 'neverUsed' &&
+    parts.sections.haStatus.state === 'read' &&
+    Object.values(parts.sections).every(({ state }) => state !== 'failed') &&
+    parts.haResources?.length === 0 &&
+    records.groups.length + records.rules.length === 0 &&
+    parts.guests?.every(({ hastate }) => hastate === undefined) === true
+  );
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 
-/** Checks a cluster's quorum and membership between polling rounds while the poll interval is lengthened. */
+/** Checks a cluster's quorum and membership between polling rounds. */
 
 export interface StatusCheckerOptions {
   readonly clock: Clock;
@@ -22,7 +22,7 @@ const maxPauseMs = 3_500;
 
 /**
  * Reads a cluster's status between rounds while the poll interval is longer than configured, so that an outage is
- * detected as quickly as at the configured interval.
+ * detected as quickly as at the configured interval. It also does if one check keeps the connection open.
  */
 export class StatusChecker {
   readonly #options: StatusCheckerOptions;
@@ -41,7 +41,8 @@ export class StatusChecker {
   start(delayMs: number): void {
     const { clock, configuredIntervalMs, intervalMs, hasStatusChanged, startRound } = this.#options;
     const initialIntervalMs = intervalMs();
-    if (initialIntervalMs <= configuredIntervalMs) return;
+    const savesHandshake = delayMs > maxPauseMs && delayMs <= 2 * maxPauseMs;
+    if (initialIntervalMs <= configuredIntervalMs && !savesHandshake) return;
     const steps = Math.ceil(delayMs / Math.min(configuredIntervalMs, maxPauseMs));
     const check = async (step: number): Promise<void> => {
       const timer = this.#timer;

@@ -63,6 +63,12 @@ const maxResumeMs = 2 * minuteMs;
 const refreshMs = minuteMs;
 /** How often an unchanged ledger is saved for the sake of its time. */
 const confirmMs = hourMs;
+/**
+ * While more guests than this await the first read of their configuration, their identities are added with each
+ * refresh and saved in batches, because both visit the whole ledger.
+ */
+const maxUnidentifiedGuests = 100;
+const identityBatchMs = 5 * minuteMs;
 const maxLogsPerUpdate = 50;
 const maxDiskChecksPerUpdate = 10;
 const maxLogAttempts = 3;
@@ -224,12 +230,22 @@ export class VmidRecorder {
     const { guests } = records();
     const known = this.#ledger.guests;
     const hiddenCount = [...this.#hidden].filter((vmid) => known.has(vmid)).length;
+    const isBatched = this.#batchedIdentities();
     const isNews = (guest: Guest): boolean =>
       !known.has(guest.vmid) ||
       (known.get(guest.vmid) === null &&
+        !isBatched(guest.vmid) &&
         this.#toSeconds(identityReadAtMs(guest)) > periodAt(this.timelineOf(guest.vmid)).fromSeconds &&
         identityOf(guest) !== null);
     return guests.length + hiddenCount !== known.size || guests.some(isNews);
+  }
+
+  /** Returns whether the first identity of a guest can wait for those of other guests. */
+  #batchedIdentities(): (vmid: number) => boolean {
+    const { guests, events } = this.#ledger;
+    let unidentifiedCount = 0;
+    for (const identity of guests.values()) if (identity === null) unidentifiedCount += 1;
+    return (vmid) => unidentifiedCount > maxUnidentifiedGuests && !events.has(vmid);
   }
 
   async #readTasks(maxLogs: number): Promise<TaskFacts> {
@@ -331,10 +347,16 @@ export class VmidRecorder {
     const ledger = this.#ledger;
     const nowMs = this.#options.clock.now();
     const { ledger: saved, atMs } = this.#saved;
+    const isBatched = this.#batchedIdentities();
+    const canWait = (vmid: number): boolean =>
+      saved.guests.get(vmid) === null && isBatched(vmid) && Math.abs(nowMs - atMs) < identityBatchMs;
     const isSame =
       haveSamePeriods(saved, ledger) &&
       saved.examined.size === ledger.examined.size &&
-      deepEqual([...saved.guests], [...ledger.guests]);
+      saved.guests.size === ledger.guests.size &&
+      [...ledger.guests].every(
+        ([vmid, identity]) => canWait(vmid) || deepEqual(saved.guests.get(vmid), identity),
+      );
     if (store === undefined || (isSame && Math.abs(nowMs - atMs) < confirmMs)) return;
     await this.#attempt(
       store.save(ledger, nowMs).then((stored) => {

@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import type { McpServer } from '@modelcontextprotocol/server';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { KeyedQueue } from '../../../base/keyedQueue.ts';
 import { parseJson } from '../../../base/parseJson.ts';
 import { productVersion } from '../../../base/productVersion.ts';
@@ -16,10 +16,14 @@ import { presentedKey } from '../access/presentedKey.ts';
 import { createCallerSignal } from '../callerSignal.ts';
 
 /** Responds to one MCP message. No state outlives the request, so any aggregator behind a load balancer can respond. */
-export async function handleMcpRequest(request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+export async function handleMcpRequest(
+  app: FastifyInstance,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
   const signal = createCallerSignal(reply);
   const sdk = await import('./mcpSdk.ts');
-  const handler = sdk.createMcpHandler(() => createServer(sdk.McpServer, callerFor(request, signal)), {
+  const handler = sdk.createMcpHandler(() => createServer(sdk.McpServer, callerFor(app, request, signal)), {
     maxSubscriptions: 0,
   });
   const headers = Object.entries(request.headers).flatMap(([name, value]): [string, string][] =>
@@ -63,7 +67,7 @@ function createServer(Server: typeof McpServer, call: RouteCaller): McpServer {
 }
 
 /** Sends each call through the server's own router with the caller's credential, so that every access check applies. */
-function callerFor({ server, headers, ip }: FastifyRequest, signal: AbortSignal): RouteCaller {
+function callerFor(app: FastifyInstance, { headers, ip }: FastifyRequest, signal: AbortSignal): RouteCaller {
   const forwarded = Object.entries(headers).filter(([name]) =>
     ['host', 'cookie', sessionRequestHeader].includes(name),
   );
@@ -71,7 +75,7 @@ function callerFor({ server, headers, ip }: FastifyRequest, signal: AbortSignal)
     // A cached answer involves no I/O, so a batch would otherwise keep polls and other requests waiting.
     await yieldToEventLoop();
     signal.throwIfAborted();
-    const { statusCode, body } = await server.inject({
+    const { statusCode, body } = await app.inject({
       ...toRouteRequest(route, options),
       signal,
       remoteAddress: ip,

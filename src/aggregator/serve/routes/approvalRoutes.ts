@@ -14,7 +14,6 @@ import type { RouteRegistrar } from '../routeRegistrar.ts';
 import {
   type ChangeRoutesOptions,
   createClusterResolver,
-  defaultLimit,
   isFromPlugin,
   translateErrors,
 } from './changeRequests.ts';
@@ -45,28 +44,6 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
       cluster: intent.clusterOf(record.cluster),
       nowMs: intent.clock.now(),
     });
-
-  registrar.route(
-    intentRoutes.approvalRequests,
-    translateErrors(async ({ query }, request) => {
-      const limit = query.limit ?? defaultLimit;
-      const { action = 'destroy' } = query;
-      const { list, listAll } = intent.store.approvalRequests;
-      const records = await (action === 'any' ? list : listAll)({
-        limit,
-        clusters: identityOf(request).clusters,
-        ...(action === 'any' || action === 'all' ? {} : { action }),
-        ...(query.state === undefined ? {} : { states: query.state }),
-        ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
-        ...(query.vmid === undefined ? {} : { vmid: query.vmid }),
-        ...(query.before === undefined ? {} : { beforeId: query.before }),
-      });
-      return {
-        requests: await Promise.all(records.map((record) => toWire(record, request))),
-        next_before: records.length < limit ? null : (records.at(-1)?.id ?? null),
-      };
-    }),
-  );
 
   registrar.route(
     intentRoutes.createApprovalRequest,

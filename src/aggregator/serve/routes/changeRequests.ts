@@ -22,9 +22,6 @@ export interface ChangeRoutesOptions {
 
 export type ClusterSelector = Parameters<IntentService['resolveCluster']>[0];
 
-/** The length of a list if the request sets no limit. */
-export const defaultLimit = 50;
-
 /** Finds the cluster of a request. For a costly route, its API stops reading when the caller disconnects. */
 export function resolveCluster(
   intent: Pick<IntentService, 'resolveCluster'>,

@@ -34,7 +34,7 @@ export interface FleetRoutesOptions {
   /** Used to determine which guests went down with an offline node. */
   readonly alarms: AlarmEngine | undefined;
   /** Previews the fixes of a prediction. A read-only aggregator has none. */
-  readonly intent: ChangeRoutesOptions['intent'] | undefined;
+  readonly loadIntent: () => Promise<ChangeRoutesOptions['intent'] | undefined>;
   readonly addTaskActors: AddTaskActors;
   /** Reads the live inputs of the outage check. Returns `null` for an unknown cluster. */
   readonly readOutageInputs: (cluster: string) => Promise<OutageInputs | null>;
@@ -46,7 +46,7 @@ export interface FleetRoutesOptions {
 
 /** Registers the `/fleet` routes: the snapshot, its stream, predictions and guest details. */
 export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRoutesOptions): void {
-  const { collector, views, alarms, intent, maxAgeMs, waitMs } = options;
+  const { collector, views, alarms, maxAgeMs, waitMs } = options;
 
   const loadSnapshot = async (
     key: string,
@@ -112,14 +112,12 @@ export function registerFleetRoutes(registrar: RouteRegistrar, options: FleetRou
         if (entry === undefined) throw unknownCluster();
         const problems = { ...prediction, remainsQuorate: prediction.quorum.remainsQuorate, cause: null };
         const steps = managingSteps(alarms.model, entry.id, problems);
-        const preview =
-          steps.length === 0
-            ? null
-            : await intent?.preview(resolveCluster(intent, body, request), {
-                guests: [],
-                steps,
-                failedNodes: body.nodes,
-              });
+        const intent = steps.length === 0 ? undefined : await options.loadIntent();
+        const preview = await intent?.preview(resolveCluster(intent, body, request), {
+          guests: [],
+          steps,
+          failedNodes: body.nodes,
+        });
         const fixes = predictionFixes(alarms.model, entry, problems, preview?.consequences ?? null);
         return {
           fixes: fixes.map(({ problem, button }) => ({

@@ -2,11 +2,10 @@ import { productVersion } from '../../../base/productVersion.ts';
 import { routes } from '../../../contract/fleet/routes.ts';
 import type { StoreState } from '../../../contract/http/metaRoutes.ts';
 import type { StoreHealth } from '../../store/storeHealth.ts';
-import { type OpenApiDocument, openApiDocument } from '../openApi.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { describeSingleSignOn, type SignInRoutesOptions } from './signInRoutes.ts';
 
-/** Registers the routes for the server's identity, health, readiness, version and OpenAPI document. */
+/** Registers the routes for the server's identity, health, readiness and version. */
 export function registerMetaRoutes(
   registrar: RouteRegistrar,
   storeHealth: StoreHealth | null,
@@ -37,9 +36,4 @@ export function registerMetaRoutes(
     return { status: isReady ? 'ready' : 'degraded', init_ok: isReady, store };
   });
   registrar.route(routes.version, () => ({ version: productVersion }));
-  let document: OpenApiDocument | undefined;
-  registrar.route(routes.openapi, () => {
-    document ??= openApiDocument(registrar.registered);
-    return document;
-  });
 }

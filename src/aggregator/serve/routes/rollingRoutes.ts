@@ -6,7 +6,6 @@ import { RollingExecutors } from '../../changes/workflows/rolling/rollingExecuto
 import type { RollingService } from '../../changes/workflows/rolling/rollingService.ts';
 import { toWireRollingUpdate } from '../../changes/workflows/rolling/rollingView.ts';
 import type { LeaseRepository } from '../../store/repositories/leaseRepository.ts';
-import type { RollingStore } from '../../store/repositories/rollingRepository.ts';
 import type { ActorOf } from '../access/requestActor.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { translateErrors } from './changeRequests.ts';
@@ -16,18 +15,15 @@ import { identityOf } from './identityRoutes.ts';
 
 export interface RollingRoutesOptions {
   readonly rolling: RollingService;
-  readonly store: Pick<RollingStore, 'list'>;
   readonly leases: LeaseRepository;
   readonly intent: Pick<IntentService, 'resolveCluster'>;
   readonly actorOf: ActorOf;
 }
 
-const defaultLimit = 20;
-
 /** Registers the routes for rolling updates. The service checks the permissions for writes. */
 export function registerRollingRoutes(
   registrar: RouteRegistrar,
-  { rolling, store, leases, intent, actorOf }: RollingRoutesOptions,
+  { rolling, leases, intent, actorOf }: RollingRoutesOptions,
 ): void {
   const control = async (uuid: string, request: FastifyRequest, change: RollingControl) => {
     const record = await rolling.find(uuid, identityOf(request));
@@ -50,16 +46,6 @@ export function registerRollingRoutes(
       return toWireRollingUpdate(record);
     })(body, request),
   );
-
-  registrar.route(rollingRoutes.list, async ({ query }, request) => {
-    const records = await store.list({
-      clusters: identityOf(request).clusters,
-      cluster: query.cluster,
-      isActive: query.active === 'true',
-      limit: query.limit ?? (query.active === 'true' ? 1_000 : defaultLimit),
-    });
-    return { rolling_updates: records.map(toWireRollingUpdate) };
-  });
 
   registrar.route(
     rollingRoutes.get,

@@ -8,35 +8,17 @@ import { apiErrorMessages } from '../apiErrorMessages.ts';
 import { ReplyError } from '../replyError.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import type { RunEventStreams } from '../stream/runEventStreams.ts';
-import {
-  type ChangeRoutesOptions,
-  createClusterResolver,
-  defaultLimit,
-  translateErrors,
-} from './changeRequests.ts';
+import { type ChangeRoutesOptions, createClusterResolver, translateErrors } from './changeRequests.ts';
 import { identityOf } from './identityRoutes.ts';
 
 export interface RunRoutesOptions extends ChangeRoutesOptions {
   readonly streams: RunEventStreams;
 }
 
-/** Registers the routes that list, follow and control runs, and read the logs of their tasks. */
+/** Registers the routes that follow and control runs, and read the logs of their tasks. */
 export function registerRunRoutes(registrar: RouteRegistrar, options: RunRoutesOptions): void {
   const { intent, streams, actorOf } = options;
   const { clusterOf } = createClusterResolver(options);
-
-  registrar.route(
-    intentRoutes.runs,
-    translateErrors(async ({ query }, request) => {
-      const { runs, nextBefore } = await intent.store.runs.list({
-        limit: query.limit ?? defaultLimit,
-        clusters: identityOf(request).clusters,
-        ...(query.cluster === undefined ? {} : { cluster: query.cluster }),
-        ...(query.before === undefined ? {} : { before: query.before }),
-      });
-      return { runs: runs.map(toWireRun), next_before: nextBefore };
-    }),
-  );
 
   const findRun = async (uuid: string, request: FastifyRequest) => {
     const found = await intent.store.runs.find(uuid);

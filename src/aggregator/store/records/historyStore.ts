@@ -118,6 +118,8 @@ export interface HistoryStore {
     baseline: SettingsBaseline | null,
     events: readonly HistoryEntry[],
   ): Promise<boolean>;
+  /** Stores the settings of guests that have none, in one commit. Returns the VMIDs that already had some. */
+  addBaselines(cluster: string, baselines: ReadonlyMap<number, SettingsBaseline>): Promise<number[]>;
   /** Returns events newest first. Events with the same time are in reverse insertion order. */
   page(filter: HistoryFilter, before: HistoryPosition | null, limit: number): Promise<HistoryPage>;
   /** Returns the start of each cluster's recorded timeline or settings. `reading` events mark any later gaps. */

@@ -21,6 +21,8 @@ export interface ChannelChanges {
   readonly handledOutages?: readonly HandledOutage[];
   /** The clusters whose alarms the sender would send. */
   readonly clusters?: readonly string[];
+  /** Whether to take the lease for {@link soleLeaseMs}, because no other process uses the store. */
+  readonly isSoleProcess?: boolean;
 }
 
 /** What the sender of a channel has last recorded about itself. */
@@ -33,13 +35,19 @@ export interface SenderState extends Pick<ChannelState, 'failure' | 'savedAtMs' 
 /** How long a channel's lease lasts without renewal. It limits the delay after the sender is killed. */
 export const leaseMs = 6_000;
 
+/**
+ * How long the lease lasts while no other process uses the store, so that an idle sender rarely writes. It delays no
+ * takeover, because the first claim of another process shortens it to {@link leaseMs}.
+ */
+export const soleLeaseMs = 4 * 60_000;
+
 /** How long after its end an outage that the sender has missed is still reported. */
 export const maxMissedOutageAgeMs = 5 * 60_000;
 
 /** Stores the incidents and the outbox of each channel. Only the process that holds a channel's lease can change them. */
 export interface OutboxStore {
-  /** Takes the lease and returns the state, or returns `null` if another process holds the lease. */
-  claim(channel: string, owner: string): Promise<ChannelState | null>;
+  /** Takes the lease and returns the state, or returns `null` if another process holds the lease and `isForced` is not set. */
+  claim(channel: string, owner: string, isForced?: boolean): Promise<ChannelState | null>;
   /** Renews the lease and writes the changes atomically. Returns `false` if another process has taken the lease. */
   save(channel: string, owner: string, changes: ChannelChanges): Promise<boolean>;
   /** Lets another process take over immediately. */

@@ -142,6 +142,15 @@ export function historyRepository(db: Kysely<StoreSchema>, clock: Pick<Clock, 'n
       });
     },
 
+    addBaselines: (cluster, baselines) =>
+      db.transaction().execute(async (tx) => {
+        const skipped: number[] = [];
+        // Two aggregators would deadlock if they locked the same rows in different orders.
+        for (const [vmid, baseline] of [...baselines].sort(([a], [b]) => a - b))
+          if (!(await replaceBaseline(tx, cluster, vmid, baseline))) skipped.push(vmid);
+        return skipped;
+      }),
+
     async page(filter, before, limit) {
       let select = db
         .selectFrom('timeline_events')

@@ -1,3 +1,4 @@
+import type { StoreChanges } from '../changes/storeChanges.ts';
 import type { ApprovalRequestStore } from './approvalRequestRepository.ts';
 import type { LeaseRepository } from './leaseRepository.ts';
 import type { PlanStore } from './planRepository.ts';
@@ -9,6 +10,7 @@ import type { RunStore } from './runRepository.ts';
  * store: work that must happen once is claimed with compare-and-set and held with an expiring lease.
  */
 export interface IntentStore {
+  readonly changes?: StoreChanges;
   readonly plans: PlanStore;
   readonly runs: RunStore;
   readonly leases: LeaseRepository;

@@ -1,4 +1,4 @@
-import type { Kysely } from 'kysely';
+import { type Kysely, sql } from 'kysely';
 import * as z from 'zod';
 import type { Clock } from '../../../base/clock.ts';
 import { parseJson } from '../../../base/parseJson.ts';
@@ -19,6 +19,7 @@ import {
   leaseMs,
   maxMissedOutageAgeMs,
   type OutboxStore,
+  soleLeaseMs,
 } from '../records/outboxStore.ts';
 import { filterStoredMessage } from '../records/storedLogLines.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
@@ -35,13 +36,19 @@ interface Renewal {
 const clustersSchema = z.array(z.string());
 const handledOutagesSchema = z.array(handledOutageSchema);
 
-/** Stores the pending notifications, incidents and lease of each notification channel. */
-export function outboxRepository(db: Database, clock: Clock): OutboxStore {
+/**
+ * Stores the pending notifications, incidents and lease of each notification channel.
+ *
+ * @param unusedAtMs a time at which no process had the store open, if one is known.
+ */
+export function outboxRepository(db: Database, clock: Clock, unusedAtMs: number | null): OutboxStore {
   const renewLease = compileOnce((parameter: Parameter<Renewal>) =>
     db
       .updateTable('notification_channels')
       .set({
-        lease_expires_at_ms: parameter(({ nowMs }) => nowMs + leaseMs),
+        lease_expires_at_ms: parameter(
+          ({ nowMs, changes }) => nowMs + (changes.isSoleProcess ? soleLeaseMs : leaseMs),
+        ),
         saved_at_ms: parameter(({ nowMs }) => nowMs),
         clusters_json: parameter(({ changes }) => JSON.stringify(changes.clusters ?? null)),
         handled_outages_json: parameter(({ changes }) => JSON.stringify(changes.handledOutages ?? null)),
@@ -84,19 +91,43 @@ export function outboxRepository(db: Database, clock: Clock): OutboxStore {
         parameter(() => clock.now() - maxMissedOutageAgeMs),
       ),
   );
+  /** Gives a running sender the time to notice this process and renew. One that has ended gets an ordinary lease. */
+  const shortenSoleLease = compileOnce((parameter: Parameter<Pick<Renewal, 'channel' | 'owner'>>) =>
+    db
+      .updateTable('notification_channels')
+      .set({
+        lease_expires_at_ms: sql`case when saved_at_ms <= ${unusedAtMs ?? 0} then saved_at_ms
+          else ${parameter(() => clock.now())} end + ${sql.lit(leaseMs)}`,
+      })
+      .where(
+        'channel',
+        '=',
+        parameter(({ channel }) => channel),
+      )
+      .where(
+        'lease_owner',
+        '!=',
+        parameter(({ owner }) => owner),
+      )
+      .where(sql<boolean>`lease_expires_at_ms = saved_at_ms + ${sql.lit(soleLeaseMs)}`)
+      .where((eb) => eb.not(isLeaseExpired(parameter(() => clock.now())))),
+  );
   return {
-    claim: (channel, owner) =>
+    claim: (channel, owner, isForced = false) =>
       db.transaction().execute(async (tx) => {
         await tx
           .insertInto('notification_channels')
           .values({ channel })
           .onConflict((conflict) => conflict.doNothing())
           .execute();
+        await shortenSoleLease(tx, { channel, owner });
         const row = await tx
           .updateTable('notification_channels')
           .set({ lease_owner: owner, lease_expires_at_ms: clock.now() + leaseMs })
           .where('channel', '=', channel)
-          .where((eb) => eb.or([eb('lease_owner', '=', owner), isLeaseExpired(clock.now())]))
+          .$if(!isForced, (query) =>
+            query.where((eb) => eb.or([eb('lease_owner', '=', owner), isLeaseExpired(clock.now())])),
+          )
           .returning(['saved_at_ms', 'failure_json', 'handled_outages_json'])
           .executeTakeFirst();
         if (row === undefined) return null;

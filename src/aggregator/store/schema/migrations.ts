@@ -46,6 +46,7 @@ import { guestBackups } from './migrations/039GuestBackups.ts';
 import { volumeRequests } from './migrations/040VolumeRequests.ts';
 import { recoveryTable } from './migrations/041Recoveries.ts';
 import { alarmEvidence } from './migrations/042AlarmEvidence.ts';
+import { changeTriggers } from './migrations/043ChangeTriggers.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect): Record<string, Migration> {
@@ -92,6 +93,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '040VolumeRequests': { up: volumeRequests },
     '041Recoveries': { up: recoveryTable },
     '042AlarmEvidence': { up: alarmEvidence },
+    '043ChangeTriggers': { up: (db) => changeTriggers(db, dialect) },
   };
 }
 

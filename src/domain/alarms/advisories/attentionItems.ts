@@ -6,8 +6,9 @@ import {
 } from '../../../contract/alarms/attentionRoutes.ts';
 import type { Dismissal } from '../../../contract/model/alarms/acknowledgement.ts';
 import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
-import type { ClusterEntry, FleetModel } from '../../fleet/fleetModel.ts';
+import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
 import { type Alarm, severityOf } from '../alarm.ts';
+import type { AlarmSource } from '../alarmSource.ts';
 import { type FutileAttempt, withoutFutileRemedies } from '../futileRemedies.ts';
 import { vmidOf } from '../guestNames.ts';
 import { isAdvisoryKind } from '../kinds/advisoryKinds.ts';
@@ -30,7 +31,7 @@ export type RankedItem = AttentionItem & Pick<Advisory, 'subjects' | 'rank'>;
 
 /** Returns the advisories and the lost guests of a cluster as items. This view has none while the data is stale. */
 export function attentionItems(
-  model: FleetModel,
+  model: AlarmSource & { readonly alarms: { raised(clusterId: string): readonly Alarm[] } },
   entry: ClusterEntry,
   dismissals: readonly Dismissal[],
   nowMs: number,
@@ -101,7 +102,7 @@ export function listItems(items: readonly RankedItem[]): AttentionItem[] {
 }
 
 /** Returns what the checks for advisories could not read in these clusters. */
-export function describeGaps(model: FleetModel, entries: readonly ClusterEntry[]): Omit<Attention, 'items'> {
+export function describeGaps(model: AlarmSource, entries: readonly ClusterEntry[]): Omit<Attention, 'items'> {
   const reasonsOf = (entry: ClusterEntry): string[] => {
     if (!canBeChecked(model, entry)) return [messages.dataNotCurrent()];
     const parts = entry.record.onlyMyGuests ? (['guests'] as const) : (['guests', 'storages'] as const);

@@ -3,8 +3,9 @@ import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { ClusterUpdates } from '../../../contract/model/updateStatus.ts';
 import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
-import type { ClusterEntry, FleetModel } from '../../fleet/fleetModel.ts';
+import type { ClusterEntry } from '../../model/fleetRecordLookup.ts';
 import { nameText, storageLabel } from '../../text/labels.ts';
+import type { AlarmSource } from '../alarmSource.ts';
 import { namesOf } from '../guestNames.ts';
 import { isBlockedByLock } from '../rules/guestLocks.ts';
 import { lostGuestMessages } from '../rules/lostGuestMessages.ts';
@@ -51,7 +52,7 @@ export interface AdvisoryEvidence {
  * @param previous the last findings. Those whose evidence is missing now are kept.
  */
 export function checkEvidence(
-  model: FleetModel,
+  model: AlarmSource,
   entry: ClusterEntry,
   evidence: AdvisoryEvidence,
   nowMs: number,
@@ -67,7 +68,7 @@ export function checkEvidence(
 }
 
 function runChecks(
-  model: FleetModel,
+  model: AlarmSource,
   entry: ClusterEntry,
   {
     forecasts,
@@ -140,7 +141,7 @@ function fillingItem(id: string, storage: string, days: number, fields: Partial<
 
 /** Lists the storages and datastores that will be full soon. */
 function checkStorages(
-  model: FleetModel,
+  model: AlarmSource,
   entry: ClusterEntry,
   forecasts: AdvisoryEvidence['forecasts'],
   datastores: readonly FillingDatastore[],
@@ -176,7 +177,7 @@ function checkStorages(
 }
 
 function checkReboots(
-  model: FleetModel,
+  model: AlarmSource,
   { id }: ClusterEntry,
   updates: ClusterUpdates | undefined,
 ): CheckResult {

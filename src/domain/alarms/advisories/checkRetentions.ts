@@ -1,7 +1,7 @@
 import { formatBytes } from '../../../base/format.ts';
 import type { StorageForecasts } from '../../../contract/alarms/attentionRoutes.ts';
-import type { FleetModel } from '../../fleet/fleetModel.ts';
 import { nameText, storageLabel } from '../../text/labels.ts';
+import type { AlarmSource } from '../alarmSource.ts';
 import { advisory, type CheckResult } from './advisory.ts';
 import { advisoryMessages as messages } from './advisoryMessages.ts';
 
@@ -23,7 +23,7 @@ const fullRatio = 0.9;
 
 /** Lists the jobs that keep all backups on a storage that will fill. */
 export function checkRetentions(
-  model: FleetModel,
+  model: AlarmSource,
   clusterId: string,
   jobs: readonly UnlimitedJob[] | null,
   forecasts: StorageForecasts['storages'],

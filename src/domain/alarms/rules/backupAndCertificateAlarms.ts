@@ -262,12 +262,13 @@ function guestsOf(
 }
 
 /** Returns the alarm for a certificate that has expired or is about to. */
-export function certificateAlarms({ source, entry, nowMs }: AlarmContext): Alarm[] {
+export function certificateAlarms({ source, entry, nowMs, due }: AlarmContext): Alarm[] {
   const { certificateExpiryMs, certificateNode, isCertificateCustom, quorum } = entry.record;
   if (certificateExpiryMs === null) return [];
-  const remainingMs = source.toLocalTime(entry.connection.id, certificateExpiryMs) - nowMs;
-  if (remainingMs > expiryWarningMs) return [];
-  const isExpired = remainingMs <= 0;
+  const expiryMs = source.toLocalTime(entry.connection.id, certificateExpiryMs);
+  if (!due.hasReached(expiryMs - expiryWarningMs)) return [];
+  const isExpired = due.hasReached(expiryMs);
+  const remainingMs = expiryMs - nowMs;
   const node = certificateNode ?? quorum.respondingNode;
   return [
     clusterAlarm(entry, {

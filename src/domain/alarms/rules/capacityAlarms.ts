@@ -2,7 +2,6 @@ import { formatNameList, formatPercent } from '../../../base/format.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import { compareNatural, joinSentences } from '../../../base/text.ts';
 import type { ClusterNode } from '../../../contract/model/node.ts';
-import { hasUnknownZfsCache, usedMemoryBytes } from '../../../contract/model/nodeMemory.ts';
 import type { ClusterStorage } from '../../../contract/model/storage/storage.ts';
 import {
   fullnessOf,
@@ -12,6 +11,7 @@ import {
 } from '../../../contract/model/storage/storageRisk.ts';
 import { diskUsageRatio, levelsOf, usageLevel } from '../../../contract/model/usageLevel.ts';
 import type { StateView } from '../../../contract/stateView.ts';
+import { cpuLevelOf, memoryLevelOf } from '../../model/nodeLoad.ts';
 import { isOnSystemDisk, systemDiskLevel } from '../../model/systemDisk.ts';
 import { isNodeOffline } from '../../states/nodeStates.ts';
 import type { StateLabel } from '../../states/states.ts';
@@ -262,13 +262,8 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
   return [...index.ids.node].sort(compareNatural).flatMap((id) => {
     const node = source.node(id);
     if (node === undefined || isNodeOffline(node) === true) return [];
-    const { cpuRatio, maxMemoryBytes } = node;
-    const usedBytes = usedMemoryBytes(node);
-    const memory = usedBytes === null || !maxMemoryBytes ? null : usedBytes / maxMemoryBytes;
-    const levels = levelsOf(node, 'memory', entry.record.thresholds);
-    // The usage may consist mostly of a ZFS cache that shrinks on demand.
-    const memoryLevel = usageLevel(memory, hasUnknownZfsCache(node) ? { ...levels, critical: null } : levels);
-    const cpuLevel = usageLevel(cpuRatio, levelsOf(node, 'cpu', entry.record.thresholds));
+    const memoryLevel = memoryLevelOf(node, entry.record.thresholds);
+    const cpuLevel = cpuLevelOf(node, entry.record.thresholds);
     const level = cpuLevel === 'critical' ? cpuLevel : (memoryLevel ?? cpuLevel);
     if (level === null) return [];
     const isOutOfMemory = memoryLevel === level;

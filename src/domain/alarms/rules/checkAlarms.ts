@@ -394,10 +394,13 @@ function restartAlarms(
   );
 }
 
-function credentialAlarms({ source, entry, nowMs }: AlarmContext, { credentials }: HealthChecks): Alarm[] {
+function credentialAlarms(
+  { source, entry, nowMs, due }: AlarmContext,
+  { credentials }: HealthChecks,
+): Alarm[] {
   return credentials.flatMap(({ id, expiresMs }) => {
     const remainingMs = source.toLocalTime(entry.connection.id, expiresMs) - nowMs;
-    if (remainingMs > expiryWarningMs) return [];
+    if (!due.hasReached(nowMs + remainingMs - expiryWarningMs)) return [];
     const nodeId = shellNodeOf({ source, entry }, { kind: 'tokenExpiry', recordId: entry.id, guests: [] });
     return clusterAlarm(entry, {
       kind: 'tokenExpiry',

@@ -148,17 +148,21 @@ export function guestAlarms(input: AlarmContext): Alarm[] {
   return [...groups].map(([problem, affected]) => groupAlarm(input, problem, affected.sort(byVmid)));
 }
 
+/** Whether a guest may still come back by itself. */
+function isWaitedFor({ source, nowMs, due }: AlarmContext, guestId: string): boolean {
+  const isTransient = mayBeTransient(source.transitionOf(guestId), nowMs);
+  if (isTransient) due.continuously();
+  return isTransient;
+}
+
 /**
  * Returns the problem of a guest or HA resource. Guests on a node that is offline or shutting down are covered by
  * that node's alarm.
  *
  * @param starting the guests that are expected to start on a node that has just returned.
  */
-function problemOf(
-  { source, entry, nowMs }: AlarmContext,
-  id: string,
-  starting: ReadonlySet<string>,
-): GuestProblem | null {
+function problemOf(input: AlarmContext, id: string, starting: ReadonlySet<string>): GuestProblem | null {
+  const { source, entry } = input;
   const resource = source.resource(id);
   if (resource !== undefined) {
     if (source.isOffline(entry.id, resource.node)) return null;
@@ -167,25 +171,24 @@ function problemOf(
     if (source.shutdownMode(entry.id, resource.node) !== null && shouldBeRunning(resource)) return null;
     const guestId = source.guestId(entry.id, resource.vmid ?? 0);
     if (source.guest(guestId)?.status !== 'stopped' || requestedStateOf(resource) !== 'started') return null;
-    if (starting.has(guestId) || mayBeTransient(source.transitionOf(guestId), nowMs)) return null;
+    if (starting.has(guestId) || isWaitedFor(input, guestId)) return null;
     return resource.state === 'started' ? notRunning : notStartedByHa;
   }
   const guest = source.guest(id);
   if (guest !== undefined && (isTestCopy(guest) || guest.isReplaced)) return null;
   const stopReason = guest === undefined ? null : unexpectedStopReason(guest, entry.record);
   if (entry.record.onlyMyGuests && guest?.haState === 'error') return inError;
-  if (stopReason === 'haRecovery')
-    return mayBeTransient(source.transitionOf(id), nowMs) ? null : noEligibleNode;
+  if (stopReason === 'haRecovery') return isWaitedFor(input, id) ? null : noEligibleNode;
   if (stopReason === 'stoppedUnexpectedly') return stoppedUnexpectedly;
   if (stopReason === 'startFailed') return startFailed;
-  if (stopReason === 'notStarted') return mayBeTransient(source.transitionOf(id), nowMs) ? null : notStarted;
+  if (stopReason === 'notStarted') return isWaitedFor(input, id) ? null : notStarted;
   switch (guest?.status) {
     case 'io-error':
       return storageError;
     case 'internal-error':
       return internalError;
     case 'paused':
-      return mayBeTransient(source.transitionOf(id), nowMs) ? null : paused;
+      return isWaitedFor(input, id) ? null : paused;
     default:
       return source.health(id)?.state.code === guestStateMessages.halted.code ? halted : null;
   }

@@ -46,19 +46,19 @@ function failingSinceMs({ source, entry }: AlarmContext, { state, error }: Secti
  * ignored.
  */
 function haStatusAlarm(input: AlarmContext): Alarm | null {
-  const { source, entry, hasOfflineNodes, nowMs } = input;
+  const { source, entry, hasOfflineNodes, due } = input;
   const { record } = entry;
   // If neither list has responded since a poll failed, the cluster is about to be reported as unreachable.
   const { status, haStatus } = record.sections;
   if (Math.max(status.readAtMs ?? 0, haStatus.readAtMs ?? 0) < (record.freshness.error?.sinceMs ?? 0))
     return null;
-  const failingForMs = (name: SectionName): number | null => {
+  const hasFailedFor = (name: SectionName, durationMs: number): boolean | null => {
     const sinceMs = failingSinceMs(input, record.sections[name]);
-    return sinceMs === null ? null : nowMs - sinceMs;
+    return sinceMs === null ? null : due.hasReached(sinceMs + durationMs);
   };
   const missing = describeMissingSections(record, [
-    ...haSections.filter((name) => (failingForMs(name) ?? briefFailureMs) >= briefFailureMs),
-    ...configurationSections.filter((name) => (failingForMs(name) ?? 0) >= unavailableDelayMs),
+    ...haSections.filter((name) => hasFailedFor(name, briefFailureMs) !== false),
+    ...configurationSections.filter((name) => hasFailedFor(name, unavailableDelayMs) === true),
   ]);
   const index = source.index(entry.id);
   // Resources on an offline node are unknown for that reason, and the node has its own alarm.
@@ -84,7 +84,7 @@ function haStatusAlarm(input: AlarmContext): Alarm | null {
 
 /** Returns the alarm for a guest list that cannot be read, is incomplete, or has no status for some guests. */
 function guestStatusAlarm(input: AlarmContext): Alarm | null {
-  const { source, entry, nowMs } = input;
+  const { source, entry, nowMs, due } = input;
   const section = entry.record.sections.resources;
   const alarm = (guests: readonly AlarmGuest[], details: Partial<AlarmDetails>): Alarm =>
     clusterAlarm(entry, {
@@ -107,7 +107,7 @@ function guestStatusAlarm(input: AlarmContext): Alarm | null {
       condition: messages.statusUnavailable,
       explanation: withReadError(messages.statusUnavailableExplanation(), section.error?.message),
       sinceMs,
-      delayMs: nowMs - sinceMs >= unavailableDelayMs ? 0 : unavailableDelayMs,
+      delayMs: due.hasReached(sinceMs + unavailableDelayMs) ? 0 : unavailableDelayMs,
     });
   }
   const { tallies } = source.index(entry.id);
@@ -192,7 +192,7 @@ function guestsWithoutStatus(input: AlarmContext): AlarmGuest[] {
 }
 
 /** Returns the alarm for an unreadable task list, without which crashed guests and failed backups go unnoticed. */
-function taskListAlarm({ source, entry, nowMs }: AlarmContext): Alarm | null {
+function taskListAlarm({ source, entry, due }: AlarmContext): Alarm | null {
   const { taskListError: error, unexplainedStops } = entry.record;
   if (error === null || error.sinceMs === null) return null;
   const sinceMs = source.toLocalTime(entry.connection.id, error.sinceMs);
@@ -206,7 +206,7 @@ function taskListAlarm({ source, entry, nowMs }: AlarmContext): Alarm | null {
     icon: 'question',
     condition: messages.tasksUnavailable,
     sinceMs,
-    delayMs: nowMs - sinceMs >= unavailableDelayMs ? 0 : unavailableDelayMs,
+    delayMs: due.hasReached(sinceMs + unavailableDelayMs) ? 0 : unavailableDelayMs,
     impact: guests.length === 0 ? null : messages.unexplainedStops.message({ count: guests.length }),
     explanation: withReadError(messages.tasksUnavailableExplanation(), error.message),
     nextStep: messages.statusUnavailableNextStep(),

@@ -20,7 +20,7 @@ type Description = Pick<
 
 /** Returns an alarm for each failed node that holds newer data than its former guests, and for each that has lost it. */
 export function replicaFailoverAlarms(input: AlarmContext): Alarm[] {
-  const { source, entry, nowMs } = input;
+  const { source, entry, due } = input;
   return [...groupBy(entry.record.replication?.failovers ?? [], ({ from }) => from)].flatMap(
     ([from, all]) => {
       const latest = [...new Map(all.map((failover) => [failover.vmid, failover])).values()];
@@ -28,7 +28,7 @@ export function replicaFailoverAlarms(input: AlarmContext): Alarm[] {
       const lost = latest.filter(
         ({ newerData, endedAtMs }) =>
           newerData === 'overwritten' &&
-          nowMs - source.toLocalTime(entry.connection.id, endedAtMs ?? 0) < lostDataAlarmMs,
+          !due.hasReached(source.toLocalTime(entry.connection.id, endedAtMs ?? 0) + lostDataAlarmMs),
       );
       return [
         ...toAlarms(input, from, open, describeNewerData),

@@ -9,10 +9,15 @@ import type { FlowContext } from '../flowContext.ts';
 import { openNodeShell } from './nodeShell.ts';
 import { rollingCommandMessages as messages } from './rollingCommandMessages.ts';
 
-/** Notifies the user of a manual step or of the end of a run. The window that started the run also opens the terminal. */
+/**
+ * Notifies the user of a manual step or of the end of a run. The window that started the run also opens the terminal.
+ *
+ * @param claim resolves to whether this window should show the notification, instead of another one.
+ */
 export async function notifyOfRollingEvent(
   context: FlowContext,
   { kind, snapshot, run }: RollingEvent,
+  claim?: (eventId: string) => Promise<boolean>,
 ): Promise<void> {
   const { connectionId } = snapshot;
   const title = rollingTitle(run.mode, snapshot.clusterNameOf(run.cluster));
@@ -26,12 +31,18 @@ export async function notifyOfRollingEvent(
           count === 0 ? null : rollingPageMessages.unrevertedChangeCount({ count }),
         )
       : messages.manualStep({ title, node: nameText(step.node) });
-  const choice = context.host.notify(
-    state.tone === 'warn' ? 'warning' : 'info',
-    text,
-    { show: rollingPageMessages.showProgress() },
-    step === null ? undefined : stepEnded(context, connectionId, run.run_uuid, stepKey(step)),
-  );
+  // The step can end while another window has its turn.
+  const ended = step === null ? undefined : stepEnded(context, connectionId, run.run_uuid, stepKey(step));
+  const notify = () =>
+    context.host.notify(
+      state.tone === 'warn' ? 'warning' : 'info',
+      text,
+      { show: rollingPageMessages.showProgress() },
+      ended,
+    );
+  const eventId = `rolling ${connectionId}/${run.run_uuid} ${step === null ? kind : stepKey(step)}`;
+  const choice =
+    claim === undefined ? notify() : claim(eventId).then((isOwn) => (isOwn ? notify() : undefined));
   const entry = context.model
     .clusters()
     .find(({ connection, record }) => connection.id === connectionId && record.key === run.cluster);

@@ -175,6 +175,39 @@ describe('lost guests', function () {
     );
   });
 
+  /** Loses all guests, and then a new one with the VMID, name and MAC address of the first. */
+  async function loseLookAlike(): Promise<void> {
+    await open();
+    const { name, config } = site.guest(100);
+    await lose();
+    await site.operatorApi.write('POST', '/nodes/sim-n01/qemu', {
+      vmid: 100,
+      name,
+      net0: String(config.get('net0')),
+    });
+    await site.run(saveMs);
+    await lose();
+    await expectLost(100, 100, 101, 102);
+  }
+
+  it('that look alike stay recoverable from their backup after they are marked as not needed', async () => {
+    await loseLookAlike();
+    await site.request('POST', dismissals, {});
+    const { guests } = await planFor(site, { ...inPlace, only: [100] });
+    assert.deepEqual(
+      guests.map(({ status }) => status),
+      ['ready'],
+    );
+  });
+
+  it('include a new guest that looks like one that is still lost', async () => {
+    await loseLookAlike();
+    await recover(site, inPlace);
+    await expectLost(100);
+    await site.request('POST', dismissals, {});
+    await expectLost();
+  });
+
   it('are found if guests were restored and created before the host was reconnected', async () => {
     await open();
     const { name } = site.guest(100);

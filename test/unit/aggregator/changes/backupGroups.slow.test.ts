@@ -137,7 +137,7 @@ describe('the backups of a storage by guest', () => {
       site.actualState.volumes.put({ ...volume });
     await saveGuests();
     assert.deepEqual([await rows(), await isRefused(backup)], [['500 secret in_use 0/2'], true]);
-    const cluster = site.aggregator.writeServices?.intent.clusterOf('sim') ?? assert.fail();
+    const cluster = site.aggregator.changes?.intent.clusterOf('sim') ?? assert.fail();
     const limited = await listOnServer(cluster, { storage: 'pbs' }, site.clock.now(), false);
     assert.equal(limited.backup_groups?.[0]?.verdict, 'in_use');
     assert.doesNotMatch(JSON.stringify(limited), /secret|spare/);

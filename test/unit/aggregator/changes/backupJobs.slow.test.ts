@@ -100,7 +100,7 @@ describe('the operations on backup jobs', () => {
 
   it('keep the edits of two aggregators when the first write is slow', async () => {
     setJobs({ vmids: [100] });
-    const { api } = site.aggregator.writeServices?.intent.resolveCluster({ cluster }) ?? assert.fail();
+    const { api } = site.aggregator.changes?.intent.resolveCluster({ cluster }) ?? assert.fail();
     const { write } = api;
     api.write = (...call) => delay(site.clock, 5_000).then(() => write(...call));
     const other = await site.openAggregator();

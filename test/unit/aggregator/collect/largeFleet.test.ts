@@ -25,11 +25,11 @@ class SlowProxmox extends FakeProxmox {
   }
 }
 
-/** Polls a fleet in a process that uses `load` of a core, until the interval has settled. */
-async function startFleet(size: number, load: number, settleMs = 60_000) {
+/** Polls a fleet in which publishing a round takes `roundMs` of CPU time, until the interval has settled. */
+async function startFleet(size: number, roundMs: number, settleMs = 60_000) {
   const clock = new FakeClock();
   const proxmoxes = Array.from({ length: size }, (_, index) => new SlowProxmox(`c${index}`, clock));
-  const cpu = { load, usedMs: 0, atMs: clock.monotonicMs() };
+  const cpu = { roundMs, otherLoad: 0, usedMs: 0, atMs: clock.monotonicMs() };
   const collector = createFleetCollector({
     readers: proxmoxes.map((proxmox, index) => createReader([proxmox], clock, `c${index}`)),
     clock,
@@ -37,10 +37,17 @@ async function startFleet(size: number, load: number, settleMs = 60_000) {
     random: () => 0.5,
     pollIntervalMs: 5_000,
     cpuTimeMs: () => {
-      cpu.usedMs += cpu.load * (clock.monotonicMs() - cpu.atMs);
+      cpu.usedMs += cpu.otherLoad * (clock.monotonicMs() - cpu.atMs);
       cpu.atMs = clock.monotonicMs();
       return cpu.usedMs;
     },
+  });
+  const roundTimes = new Map<string, number | null>();
+  collector.onDidChange(({ upserted }) => {
+    for (const { key, freshness } of upserted.clusters) {
+      if (roundTimes.get(key) !== freshness.lastSuccessMs) cpu.usedMs += cpu.roundMs;
+      roundTimes.set(key, freshness.lastSuccessMs);
+    }
   });
   collector.watch({ guestConfigs: true });
   await clock.advance(settleMs);
@@ -77,21 +84,28 @@ describe('polling a large fleet', () => {
     for (const { collector } of [large, small]) collector.dispose();
   });
 
-  for (const [size, load, rounds] of [
-    [11, 0.1, 12],
-    [11, 0.3, 6],
-    [10, 0.3, 12],
+  for (const [size, roundMs, rounds] of [
+    [11, 40, 12],
+    [11, 150, 8],
+    [10, 150, 12],
   ] as const)
-    it(`reads the guests about ${rounds} times a minute with ${size} clusters at a load of ${load}`, async () => {
-      const fleet = await startFleet(size, load);
+    it(`reads the guests about ${rounds} times a minute with ${size} clusters whose rounds take ${roundMs} ms`, async () => {
+      const fleet = await startFleet(size, roundMs);
       const read = await fleet.guestListsIn(60_000);
       assert.ok(Math.abs(read - rounds) <= 1, `${read}`);
       fleet.collector.dispose();
     });
+
+  it('keeps the interval while other work saturates the process', async () => {
+    const fleet = await startFleet(11, 10, 10_000);
+    fleet.cpu.otherLoad = 1;
+    assert.ok((await fleet.guestListsIn(60_000)) >= 11);
+    fleet.collector.dispose();
+  });
 });
 
-describe('polling while the process is overloaded', () => {
-  const overloaded = () => startFleet(1, 1, 200_000);
+describe('polling while the rounds overload the process', () => {
+  const overloaded = () => startFleet(2, 30_000, 200_000);
 
   it('reads only the status between rounds while nothing changes', async () => {
     const fleet = await overloaded();
@@ -121,11 +135,16 @@ describe('polling while the process is overloaded', () => {
     fleet.collector.dispose();
   });
 
-  it('does not wait out a long interval once the load has ended', async () => {
+  it('does not wait out a long interval once other rounds have become cheap', async () => {
     const fleet = await overloaded();
     await fleet.finishRound();
-    fleet.cpu.load = 0;
-    assert.ok((await fleet.guestListsIn(45_000)) >= 2);
+    fleet.cpu.roundMs = 0;
+    for (let count = 0; count < 2; count++) {
+      void fleet.collector.refresh('c1');
+      await fleet.clock.advance(15_000);
+    }
+    void fleet.collector.refresh('c1');
+    assert.ok((await fleet.guestListsIn(20_000)) >= 2);
     fleet.collector.dispose();
   });
 });

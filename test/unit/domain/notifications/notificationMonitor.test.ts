@@ -499,6 +499,21 @@ describe('HA resource notifications', () => {
     ]);
   });
 
+  for (const [name, cluster] of Object.entries({
+    'with only some guests': {
+      onlyMyGuests: true,
+      sections: { status: { state: 'notLoaded' }, haStatus: { state: 'notLoaded' } },
+    },
+    'if the HA status has never been readable': { sections: { haStatus: { state: 'failed' } } },
+  } as const))
+    it(`are sent for a guest that halts, ${name}`, async () => {
+      const fixture = await openNotificationFixture({ cluster, records: { resources: [] } });
+      await fixture.advance(minute);
+      fixture.change({}, { guests: [buildGuest(201, { node: 'pve4', status: 'io-error' })] });
+      await fixture.advance(minute);
+      assert.equal(fixture.texts().length, 1);
+    });
+
   it('are not sent for existing errors when a list is first loaded or reloaded after a failure', async () => {
     const fixture = await openNotificationFixture({
       records: { resources: [inError(101)], guests: [buildGuest(101)] },

@@ -18,6 +18,7 @@ function openQueue(level: ReturnType<NotificationQueueOptions['minSeverity']> = 
     queue.add({
       kind: 'node',
       transition: 'nodeLost',
+      eventId: text,
       text,
       severity,
       buttons: [],

@@ -40,26 +40,50 @@ async function atStart(
   return reported;
 }
 
+/** Schedules the summary beside a fixture's monitor, and returns the list that receives it. */
+function recordSummaries({ model, clock, monitor }: Awaited<ReturnType<typeof openNotificationFixture>>) {
+  const summaries: Notification[] = [];
+  scheduleStartupSummary({
+    model,
+    clock,
+    settings: { isEnabled: () => true },
+    hasReported: (id) => monitor.hasReported(id),
+    notify: (summary) => summaries.push(summary),
+  });
+  return summaries;
+}
+
 const noQuorum = { quorum: { state: 'notQuorate', votes: 1, margin: -1 } } as const;
 const inError = { resources: [buildResource(101, { cluster: 'lab', state: 'error' })] };
 
 describe('startup summary', () => {
   it('leaves an alarm that has just started to its own notification', async () => {
     const fixture = await openNotificationFixture();
-    const { model, clock, monitor } = fixture;
-    const summaries: Notification[] = [];
-    scheduleStartupSummary({
-      model,
-      clock,
-      settings: { isEnabled: () => true },
-      hasReported: (id) => monitor.hasReported(id),
-      notify: (summary) => summaries.push(summary),
-    });
+    const summaries = recordSummaries(fixture);
     await fixture.advance(8_000);
     fixture.change({}, { guests: [buildGuest(101, { node: 'pve4', status: 'io-error' })] });
     await fixture.advance(60_000);
     assert.deepEqual([summaries.length, fixture.texts().length], [0, 1]);
     fixture.close();
+  });
+
+  for (const delayMs of [1_000, 30_000])
+    it(`alone reports a guest that was already halted if the guests load after ${delayMs} ms`, async () => {
+      const fixture = await openNotificationFixture({
+        records: { guests: [], resources: [] },
+        cluster: { sections: { resources: { state: 'notLoaded', readAtMs: null } } },
+      });
+      const summaries = recordSummaries(fixture);
+      await fixture.advance(delayMs);
+      fixture.change({ sections: {} }, { guests: [buildGuest(101, { node: 'pve4', status: 'io-error' })] });
+      await fixture.advance(60_000);
+      assert.deepEqual([summaries.length, fixture.texts()], [1, []]);
+      fixture.close();
+    });
+
+  it('does not wait forever for a cluster that is still loading', async () => {
+    const loading = buildFleet('lab', { sections: { resources: { state: 'notLoaded', readAtMs: null } } });
+    assert.equal((await atStart(joinFleets(buildFleet('prod', noQuorum), loading))).length, 1);
   });
 
   it('lists the failing clusters once, most severe first', async () => {

@@ -156,6 +156,11 @@ export class RunEngine {
     await Promise.race([running, timeout]).finally(() => timer?.dispose());
   }
 
+  /** Whether this process has a run in progress. */
+  get isBusy(): boolean {
+    return this.#running.size > 0;
+  }
+
   /** Resolves when this process has no runs in progress. */
   async allSettled(): Promise<void> {
     while (this.#running.size > 0) await Promise.all(this.#running.values());

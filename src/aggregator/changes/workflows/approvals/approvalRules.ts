@@ -6,6 +6,7 @@ import type { IntentActor } from '../../facts/intentActor.ts';
 import type { IntentSettings } from '../../facts/intentSettings.ts';
 import { permissionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
+import { decidePermission } from './decidePermission.ts';
 import { sharedKeyRejection } from './keyTrust.ts';
 import {
   findCommonKeyHolder,
@@ -20,9 +21,6 @@ import { subjectDeclarations } from './subjectDeclarations.ts';
 
 const allowed: ActionPermission = { allowed: true, code: null, message: null };
 const deny = (code: string, message: string): ActionPermission => ({ allowed: false, code, message });
-
-/** The permission to approve and reject. It is separate from the permissions to request. */
-export const decidePermission = 'authorize_deletion_request';
 
 /**
  * Returns whether an actor may decide a request, regardless of its state. The requester may not, unless self-approval

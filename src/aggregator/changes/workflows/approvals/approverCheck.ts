@@ -12,8 +12,8 @@ import { withdrawApproval } from '../../../store/withdrawApproval.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import type { PermissionCheck } from '../../facts/intentActor.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
-import { decidePermission } from './approvalRules.ts';
 import { approvedStateOf } from './approvedState.ts';
+import { decidePermission } from './decidePermission.ts';
 
 export interface ApproverCheckOptions {
   readonly store: ApprovalRequestStore;

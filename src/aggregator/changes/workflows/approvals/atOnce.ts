@@ -28,3 +28,11 @@ export function isHandledAtOnce(
     return canSelfApprove && lastActor === requester && record.updated_at_ms < deadlineMs;
   return executor === requester && (record.executed_at_ms ?? deadlineMs) < deadlineMs;
 }
+
+/** Returns whether the time alone can still change the result of {@link isHandledAtOnce}. */
+export function mayStillBeHandledAtOnce(record: AnyRequestRecord, nowMs: number): boolean {
+  return (
+    isHandledAtOnce(record, { nowMs, canSelfApprove: true }) &&
+    nowMs < record.created_at_ms + windowWithShutdownMs
+  );
+}

@@ -17,12 +17,13 @@ import type { IntentActor, PermissionCheck } from '../../facts/intentActor.ts';
 import { type ReadIntentSettings, requireWrites } from '../../facts/intentSettings.ts';
 import { notPerformedText, permissionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
-import { canExecute, decidePermission, hasApproval } from './approvalRules.ts';
+import { canExecute, hasApproval } from './approvalRules.ts';
 import type { ApprovalService, JournalActor } from './approvalService.ts';
 import { withWindowAdvice } from './approvalWindow.ts';
 import type { ApproverCheck } from './approverCheck.ts';
 import { sendLeaseMs } from './claimedRequest.ts';
 import { confirmationExecution } from './confirmationExecution.ts';
+import { decidePermission } from './decidePermission.ts';
 import { isTemporary } from './finalCheck.ts';
 import { guestExecution } from './guestExecution.ts';
 import { actorEntry, systemEntry } from './historyEntries.ts';
@@ -257,6 +258,11 @@ export class RequestExecutor {
   /** Resolves when this process has finished a request, or immediately if it is not working on it. */
   async waitUntilSettled(id: number): Promise<void> {
     await this.#running.get(id);
+  }
+
+  /** Whether an execution is in progress. */
+  get isBusy(): boolean {
+    return this.#running.size > 0;
   }
 
   /** Resolves when the executions that are in progress have ended. */

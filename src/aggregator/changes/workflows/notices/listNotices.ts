@@ -28,11 +28,16 @@ interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'ru
   readonly leases: Pick<Store['leases'], 'isHeld'>;
 }
 
-/** Lists the notices of all clusters. Rejects if the store fails. */
+/**
+ * Lists the notices of all clusters. Rejects if the store fails.
+ *
+ * @param expireIn receives each duration after which the time alone can change the result.
+ */
 export async function listNotices(
   { approvalRequests, rolling, runs, restoreTests, leases, audit }: NoticeSources,
   nowMs: number,
   requesters = unknownRequesters,
+  expireIn: (durationMs: number) => void = () => undefined,
 ): Promise<Notice[]> {
   const sinceMs = nowMs - eventLifetimeMs;
   const updates = await rolling.listSince(sinceMs);
@@ -43,13 +48,17 @@ export async function listNotices(
       return (await hasExecutor(leases, run)) ? [] : manualStepNotice(run);
     }),
   );
-  return [
-    ...(await requestNotices({ approvalRequests, runs }, requesters, sinceMs, nowMs)),
+  // The lease of an executor can expire.
+  if (updates.some((run) => run.ended_at_ms === null)) expireIn(0);
+  const notices = [
+    ...(await requestNotices({ approvalRequests, runs }, requesters, sinceMs, nowMs, expireIn)),
     ...(await selfApprovalNotices(audit, sinceMs)),
-    ...(await runningCopyNotices({ runs, restoreTests }, nowMs)),
+    ...(await runningCopyNotices({ runs, restoreTests }, nowMs, expireIn)),
     ...updateNotices.flat(),
     ...outages.flatMap(unsafeOutageNotice),
   ];
+  for (const notice of notices) if (notice.sinceMs >= sinceMs) expireIn(notice.sinceMs - sinceMs);
+  return notices;
 }
 
 /** A paused run raises an alarm instead. */

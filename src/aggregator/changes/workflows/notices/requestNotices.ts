@@ -1,7 +1,7 @@
 import type { Notice } from '../../../alarms/notifications/noticeKinds.ts';
 import type { AnyRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import type { Store } from '../../../store/store.ts';
-import { isHandledAtOnce } from '../approvals/atOnce.ts';
+import { isHandledAtOnce, mayStillBeHandledAtOnce } from '../approvals/atOnce.ts';
 import { approvalNotice, decisionNotice } from './approvalNotice.ts';
 import { cleanupNotices } from './testRestoreNotices.ts';
 
@@ -21,6 +21,7 @@ export async function requestNotices(
   requesters: Requesters,
   sinceMs: number,
   nowMs: number,
+  expireIn: (durationMs: number) => void,
 ): Promise<Notice[]> {
   const isAtOnce = async (request: AnyRequestRecord, lastActor?: string | null): Promise<boolean> =>
     isHandledAtOnce(request, { nowMs, lastActor, canSelfApprove: false }) ||
@@ -32,6 +33,9 @@ export async function requestNotices(
       ));
 
   const pending = await approvalRequests.listPending();
+  const changed = await approvalRequests.listChangedSince(sinceMs);
+  const requests = [...pending, ...changed.map(([request]) => request)];
+  if (requests.some((request) => mayStillBeHandledAtOnce(request, nowMs))) expireIn(0);
   const inProgress = new Set<number>();
   for (const request of pending) if (await isAtOnce(request)) inProgress.add(request.id);
   const notices = [
@@ -46,7 +50,7 @@ export async function requestNotices(
       inProgress,
     )),
   ];
-  for (const [request, step] of await approvalRequests.listChangedSince(sinceMs)) {
+  for (const [request, step] of changed) {
     const hasProblem = request.state === 'failed' || request.warning !== null;
     // The deletion of a test copy is reported only if it has a problem.
     const programs = request.is_test_copy === 0 || hasProblem;

@@ -63,6 +63,7 @@ export async function cleanupNotices(
 export async function runningCopyNotices(
   { runs, restoreTests }: Pick<Store, 'runs' | 'restoreTests'>,
   nowMs: number,
+  expireIn: (durationMs: number) => void,
 ): Promise<Notice[]> {
   const notices: Notice[] = [];
   for (const step of await runs.listUnfinishedTestRestores()) {
@@ -71,7 +72,12 @@ export async function runningCopyNotices(
     const test = (await restoreTests.list(cluster)).find(
       ({ copyVmid, endedAtMs }) => copyVmid === vmid && endedAtMs >= startedAtMs,
     );
-    if (test === undefined || test.stage === 'failed' || nowMs - test.endedAtMs < stopGraceMs) continue;
+    if (test === undefined || test.stage === 'failed') continue;
+    const graceLeftMs = test.endedAtMs + stopGraceMs - nowMs;
+    if (graceLeftMs > 0) {
+      expireIn(graceLeftMs);
+      continue;
+    }
     const guest = guestLabel({ kind, vmid });
     notices.push({
       id: `testCopyRunning run:${step.run_uuid}/${step.item_index}`,

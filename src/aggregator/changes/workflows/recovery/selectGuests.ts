@@ -1,5 +1,5 @@
 import type { SavedGuest } from '../../../collect/backups/backupInventory.ts';
-import { lastIdentityOf } from '../../../collect/backups/backupInventory.ts';
+import { findLookAlikes, lastIdentityOf } from '../../../collect/backups/backupInventory.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import { haStateOf } from '../../facts/cluster/clusterFacts.ts';
 import { readTaskHistory } from '../../facts/cluster/taskHistory.ts';
@@ -88,7 +88,9 @@ function vanishedGuests({ choices, saved, earlier, sources, facts }: PlanContext
   const isInPlace = source === target && choices.source_node === undefined;
   const oldestMs = (isInPlace ? lastVanishedMs : saved.lastSeenMs) - maxVanishedMs;
   const lastLossMs = sources.errorOf(source) === null ? lastVanishedMs : saved.lastSeenMs;
+  const lookAlikes = findLookAlikes(saved.vanished);
   return saved.vanished.flatMap((row) => {
+    if (lookAlikes.has(row)) return [];
     const { loss, lastSeenMs } = row;
     const guest = toCandidate(row, lastSeenMs);
     if (loss === 'confirmed') return guest;

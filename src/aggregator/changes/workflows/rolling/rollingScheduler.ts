@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Disposable, toDisposable } from '../../../../base/lifecycle.ts';
 import type { FleetCollector } from '../../../collect/collector.ts';
+import type { StoreChanges } from '../../../store/changes/storeChanges.ts';
 import { type RollingRecord, restoredLeaseExpiryMs } from '../../../store/repositories/rollingRepository.ts';
 import { leaseMs, maxInterruptionMs } from '../../execution/runs/runLease.ts';
 import { pauseRun } from './advanceRun.ts';
@@ -13,11 +14,13 @@ import { RollingWorker, type RollingWorkerOptions } from './rollingWorker.ts';
 
 export interface RollingSchedulerOptions extends Omit<RollingWorkerOptions, 'onDidSave'> {
   readonly collector: Pick<FleetCollector, 'readers' | 'watch' | 'setRollingUpdate'>;
+  /** Without it, the store is polled. */
+  readonly changes?: StoreChanges;
   /** Identifies this process among those that share the store. */
   readonly owner: string;
 }
 
-/** The polling intervals with and without an active run. */
+/** The polling intervals with and without an active run. Without one, a change of the table replaces the polling. */
 const activeIntervalMs = 5_000;
 const idleIntervalMs = 15_000;
 
@@ -31,11 +34,19 @@ export class RollingScheduler {
   readonly #workers = new Map<string, { readonly worker: RollingWorker; readonly done: Promise<void> }>();
   #timer: Disposable = toDisposable(() => undefined);
   #round: Promise<void> = Promise.resolve();
+  readonly #subscription: Disposable | undefined;
+  /** Whether no timer is set, so that only a change starts the next round. */
+  #isIdle = false;
+  #hasChanged = false;
   #isRoundQueued = false;
   #isDisposed = false;
 
   constructor(options: RollingSchedulerOptions) {
     this.#options = options;
+    this.#subscription = options.changes?.watch(['rolling_updates'], () => {
+      this.#hasChanged = true;
+      if (this.#isIdle) this.#schedule(activeIntervalMs);
+    });
   }
 
   /** Runs a round as soon as possible, and further ones at intervals. Never rejects. */
@@ -45,13 +56,18 @@ export class RollingScheduler {
     this.#round = this.#round.then(async () => {
       this.#isRoundQueued = false;
       if (this.#isDisposed) return;
-      const { clock, logger } = this.#options;
+      const { changes, logger } = this.#options;
+      this.#isIdle = false;
+      this.#hasChanged = false;
       const hasRuns = await this.#runRound().catch((error: unknown) => {
         logger.warn('could not check the rolling updates', { error });
+        this.#hasChanged = true;
         return this.#workers.size > 0;
       });
       this.#timer.dispose();
-      this.#timer = clock.setTimeout(() => void this.refresh(), hasRuns ? activeIntervalMs : idleIntervalMs);
+      if (hasRuns) this.#schedule(activeIntervalMs);
+      else if (changes === undefined || this.#hasChanged) this.#schedule(idleIntervalMs);
+      else this.#isIdle = true;
     });
     return this.#round;
   }
@@ -64,11 +80,17 @@ export class RollingScheduler {
   /** Stops the workers and releases their leases. Their runs continue in the next process. */
   async dispose(): Promise<void> {
     this.#isDisposed = true;
+    this.#subscription?.dispose();
     await this.#round;
     this.#timer.dispose();
     const running = [...this.#workers.values()];
     for (const { worker } of running) worker.stop();
     await Promise.all(running.map(({ done }) => done));
+  }
+
+  #schedule(delayMs: number): void {
+    this.#isIdle = false;
+    this.#timer = this.#options.clock.setTimeout(() => void this.refresh(), delayMs);
   }
 
   async #runRound(): Promise<boolean> {

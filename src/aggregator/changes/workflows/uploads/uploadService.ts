@@ -21,16 +21,15 @@ export class UploadService {
   readonly #dependencies: UploadDependencies;
   readonly #clock: ReturnType<typeof createScopedClock>;
   readonly #sessions = new Map<string, UploadSession>();
-  #totalBytes = 0;
 
   constructor(dependencies: UploadDependencies) {
     this.#clock = createScopedClock(dependencies.clock);
     this.#dependencies = { ...dependencies, clock: this.#clock };
   }
 
-  /** The bytes that all uploads have passed to Proxmox so far. */
-  get totalBytes(): number {
-    return this.#totalBytes;
+  /** Whether an upload is in progress. */
+  get hasActive(): boolean {
+    return [...this.#sessions.values()].some(({ isActive }) => isActive);
   }
 
   /** Checks and journals an upload, which then waits for its parts. Rejects with {@link ChangeRejectedError}. */
@@ -48,9 +47,6 @@ export class UploadService {
         permission: kind.permission,
         plan: await planUpload(cluster.api, request, kind),
         checksum: request.checksum,
-        onData: (bytes) => {
-          this.#totalBytes += bytes;
-        },
         onEnd: () => this.#clock.setTimeout(() => this.#sessions.delete(session.id), resultRetentionMs),
       });
       await requireWritableTarget(cluster.api, session.plan);

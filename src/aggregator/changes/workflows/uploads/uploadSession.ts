@@ -37,7 +37,6 @@ export interface UploadSessionOptions extends UploadDependencies {
   readonly permission: string;
   readonly plan: UploadPlan;
   readonly checksum: string | undefined;
-  readonly onData: (bytes: number) => void;
   readonly onEnd: () => void;
 }
 
@@ -154,7 +153,6 @@ export class UploadSession implements PendingWrite {
     this.#checksum.update(bytes);
     await this.#transfer.write(bytes);
     this.#status.received_bytes += bytes.length;
-    this.#options.onData(bytes.length);
     this.#progressAtMs = this.#options.clock.monotonicMs();
     if (this.unsentBytes === 0) this.#store(this.#transfer).catch((error: unknown) => this.#fail(error));
   }

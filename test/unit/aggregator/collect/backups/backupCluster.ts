@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import type { BackupRecord } from '../../../../../src/aggregator/collect/backups/backupRecord.ts';
 import { BackupTracker } from '../../../../../src/aggregator/collect/backups/backupTracker.ts';
 import { GuestReadThrottle } from '../../../../../src/aggregator/collect/guestConfigs/guestReadThrottle.ts';
@@ -111,15 +112,21 @@ export class BackupCluster {
       changed: () => undefined,
     };
     const mayHave = (path: string, privilege: string): boolean => {
-      const permissions = parsePermissions(this.permissions);
-      return permissions === null || hasPrivilege(permissions, path, privilege);
+      const granted = parsePermissions(this.permissions);
+      return granted === null || hasPrivilege(granted, path, privilege);
     };
+    let permissions = parsePermissions(null);
     return new BackupTracker({
       ...options,
       throttle: this.throttle,
       tasks: new TaskHistory(options, { areTasksHidden: false, mayHave }),
       records: () => this.records,
-      permissions: () => parsePermissions(this.permissions),
+      permissions: () => {
+        // The reader compares them by identity.
+        const current = parsePermissions(this.permissions);
+        if (!isDeepStrictEqual(current, permissions)) permissions = current;
+        return permissions;
+      },
       internalError: (error) => {
         throw error;
       },

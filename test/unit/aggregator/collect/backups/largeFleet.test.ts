@@ -44,6 +44,15 @@ describe('the inspections of backups', () => {
     assert.equal(await inspectedAfter(createCluster(100, new GuestReadThrottle()), minuteMs / 2), 100);
   });
 
+  it('are spread after the first hundred guests, and still finish', async () => {
+    const cluster = createCluster(300, new GuestReadThrottle());
+    const early = await inspectedAfter(cluster, minuteMs);
+    assert.ok(early >= 100 && early <= 175, `${early} guests`);
+    assert.notEqual(cluster.record(400)?.backup.health, 'ok');
+    assert.ok((await inspectedAfter(cluster, minuteMs)) - early <= 50);
+    assert.equal(await inspectedAfter(cluster, 3 * minuteMs), 300);
+  });
+
   it('keep to their share of the reads in a large fleet, and still finish', async () => {
     const cluster = createCluster(100, createBusyThrottle());
     // One read a second is 20 guests a minute. The first batch does not wait.
@@ -73,6 +82,49 @@ describe('the inspections of backups', () => {
       await act(cluster);
       assert.equal(throttle.intervalMs, intervalMs);
     });
+});
+
+describe('the summary of a cluster', () => {
+  const disks = { scsi0: 'local:vm-101-disk-0,size=1G', scsi1: 'local:vm-101-disk-1,size=1G' };
+  async function readDisks({ tracker }: BackupCluster, vmid: number): Promise<void> {
+    tracker.profiles.record({ vmid, kind: 'qemu', node: 'pve1' }, { digest: 'd', ...disks });
+    await tracker.readAll();
+  }
+
+  /** Returns a cluster without jobs, whose summary has just been published with the disks of its first guest. */
+  async function createPublished(guestCount: number): Promise<BackupCluster> {
+    const cluster = createCluster(guestCount, new GuestReadThrottle());
+    await inspectedAfter(cluster, 2.5 * minuteMs);
+    await cluster.tracker.readAll();
+    await cluster.clock.advance(minuteMs / 2);
+    await readDisks(cluster, 101);
+    return cluster;
+  }
+
+  it('has the details of a guest at once in a small cluster', async () => {
+    const cluster = await createPublished(10);
+    await readDisks(cluster, 102);
+    assert.equal(cluster.tracker.availability.get(102)?.diskBytes, 2 ** 31);
+  });
+
+  it('has them with the next batch in a large cluster', async () => {
+    const cluster = await createPublished(600);
+    await readDisks(cluster, 700);
+    assert.equal(cluster.tracker.availability.get(700)?.diskBytes, undefined);
+    await inspectedAfter(cluster, 35_000);
+    assert.equal(cluster.tracker.availability.get(700)?.diskBytes, 2 ** 31);
+  });
+
+  it('has a changed verdict at once in a large cluster', async () => {
+    const cluster = await createPublished(600);
+    const smbios1 = 'uuid=6f1d2c3e-0000-4000-8000-000000000700';
+    cluster.responses.set('/nodes/pve1/qemu/700/config', { digest: 'd', smbios1, scsi0: disks.scsi0 });
+    cluster.responses.set('/nodes/pve1/vzdump/extractconfig', `smbios1: ${smbios1}\n`);
+    assert.equal(cluster.tracker.availability.get(700)?.state, 'unknown');
+    await cluster.tracker.reader.inspector.read(700);
+    await cluster.tracker.readAll();
+    assert.notEqual(cluster.tracker.availability.get(700)?.state, 'unknown');
+  });
 });
 
 describe('the backup records of a node', () => {

@@ -42,8 +42,8 @@ describe('two guest configuration views of one cluster', () => {
 });
 
 describe('the throttle of guest configuration reads', () => {
-  it('never pauses for so long that a connection expires', () => {
-    const throttle = new GuestReadThrottle(() => 1);
+  it('divides the rate that the budget leaves among the clusters', () => {
+    const throttle = new GuestReadThrottle(() => 3);
     for (let cluster = 0; cluster < 100; cluster += 1) throttle.setActive({}, true);
     assert.equal(throttle.intervalMs, 3_000);
   });

@@ -364,12 +364,12 @@ describe('local resource tracking', () => {
 });
 
 describe('local resource tracking across many clusters', () => {
-  it('reads at most one guest every 10ms in total, and fewer under load', async () => {
-    for (const [load, perSecond] of [
-      [0.1, 100],
-      [0.3, 50],
+  it('reads at most one guest every 10ms in total, and fewer over the budget', async () => {
+    for (const [slowdown, perSecond] of [
+      [1, 100],
+      [2, 50],
     ] as const) {
-      const pace = new GuestReadThrottle(() => load);
+      const pace = new GuestReadThrottle(() => slowdown);
       const all = Array.from({ length: 20 }, () => new Fixture(pace));
       for (const fixture of all) {
         fixture.tracker.update(snapshot(many));

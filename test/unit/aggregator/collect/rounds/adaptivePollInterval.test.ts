@@ -6,46 +6,42 @@ import { FakeClock } from '../../../../support/fakeClock.ts';
 import { createReader, FakeProxmox } from '../harness.ts';
 
 describe('the poll interval', () => {
-  /** Returns the interval after each round, given the CPU load during it. */
-  async function intervals(shares: readonly number[], uploadRounds = 0): Promise<number[]> {
+  /** Returns the interval after each round of all clusters, given the CPU time of those rounds. */
+  async function intervals(timesMs: readonly number[], clusterCount = 1): Promise<number[]> {
     const clock = new FakeClock();
-    let busyMs = 0;
+    let roundsTimeMs = 0;
     const interval = new AdaptivePollInterval({
       clock,
       intervalMs: 5_000,
-      cpuTimeMs: () => busyMs,
-      uploadedBytes: () => Math.min(seen.length + 1, uploadRounds),
+      roundsTimeMs: () => roundsTimeMs,
+      clusterCount: () => clusterCount,
+      isLargeFleet: () => clusterCount > 10,
     });
     const seen: number[] = [];
-    for (const share of shares) {
+    for (const timeMs of timesMs) {
       const { intervalMs } = interval;
-      await clock.advance(intervalMs);
-      busyMs += share * intervalMs;
-      interval.update();
+      for (let round = 1; round <= clusterCount; round++) {
+        if (round === clusterCount) await clock.advance(intervalMs);
+        roundsTimeMs += timeMs / clusterCount;
+        interval.recordRound();
+      }
       seen.push(interval.intervalMs);
     }
     return seen;
   }
 
-  it('stays at the configured value under low load', async () => {
-    assert.deepEqual(await intervals([0.1, 0.5, 0.6]), [5_000, 5_000, 5_000]);
+  it('stays at the configured value while rounds are cheap', async () => {
+    assert.deepEqual(await intervals([0, 500, 2_000]), [5_000, 5_000, 5_000]);
   });
 
-  it('follows the load, up to one minute', async () => {
-    assert.deepEqual(await intervals([1, 1, 0.66, 0.3, 0.3]), [7_500, 11_250, 13_000, 7_000, 5_000]);
-    assert.equal((await intervals(Array.from({ length: 20 }, () => 1))).at(-1), 60_000);
+  it('follows the time of the rounds, up to one minute', async () => {
+    const timesMs = [5_000, 5_000, 5_000, 2_700, 1_000];
+    assert.deepEqual(await intervals(timesMs), [7_500, 11_250, 13_000, 7_000, 5_000]);
+    assert.equal((await intervals(Array.from({ length: 20 }, () => 60_000))).at(-1), 60_000);
   });
 
-  it('ignores the load of an upload', async () => {
-    assert.deepEqual(await intervals([1, 1, 1], 2), [5_000, 5_000, 7_500]);
-  });
-
-  it('stays constant if the load is unknown', async () => {
-    const clock = new FakeClock();
-    const interval = new AdaptivePollInterval({ clock, intervalMs: 5_000, cpuTimeMs: null });
-    await clock.advance(60_000);
-    interval.update();
-    assert.deepEqual([interval.intervalMs, interval.load], [5_000, 0]);
+  it('grows earlier in a large fleet, but only slightly', async () => {
+    assert.deepEqual(await intervals([400, 550, 2_000, 2_000], 100), [5_000, 6_000, 7_000, 7_000]);
   });
 });
 
