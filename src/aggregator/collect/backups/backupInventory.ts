@@ -349,11 +349,13 @@ function vanishedKey({ vmid, name, profile }: SavedGuest): string {
 
 /**
  * Returns the rows that a recovery cannot tell from another guest with their VMID, name and MAC address. It restores
- * only the latest such guest that has a backup.
+ * only the latest such guest that has a usable backup, or else any backup.
  */
 export function findLookAlikes(rows: readonly VanishedGuest[]): Set<VanishedGuest> {
   const rank = (row: VanishedGuest): number =>
-    (row.loss === 'dismissed' ? 0 : 2) + Number(hasKnownBackup(row));
+    (row.loss === 'dismissed' ? 0 : 3) +
+    Number(hasKnownBackup(row)) +
+    Number(row.copies?.some(({ usableMs }) => usableMs !== null) ?? false);
   return new Set(
     [...groupBy(rows, vanishedKey).values()].flatMap((alike) =>
       alike.toSorted((a, b) => rank(b) - rank(a) || b.lastSeenMs - a.lastSeenMs).slice(1),

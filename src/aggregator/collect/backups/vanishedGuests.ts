@@ -8,7 +8,7 @@ import { attempts, replacesGuest } from '../tasks/lifecycleTasks.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask } from '../tasks/taskTypes.ts';
 import { type Relation, relateGuests } from '../vmids/relateGuests.ts';
 import { isArrival } from '../vmids/vmidLedger.ts';
-import { areOfOtherGuests, periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
+import { areOfOtherGuests, isNewSince, periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 import { lastIdentityOf, type SavedCluster, type SavedGuest, type VanishedGuest } from './backupInventory.ts';
 import type { BackupReader } from './backupReader.ts';
 
@@ -36,11 +36,16 @@ export function relateRow(
   );
 }
 
-/** Whether the timeline shows that two rows with one VMID are of different guests. */
-export function areDistinctRows(reader: BackupReader, a: VanishedGuest, b: VanishedGuest): boolean {
-  const timeline = reader.vmids.timelineOf(a.vmid);
+/** Whether a later row with the same VMID is a loss of its own. A guest that could not end a confirmed loss is one. */
+export function areDistinctRows(reader: BackupReader, earlier: VanishedGuest, later: VanishedGuest): boolean {
+  const timeline = reader.vmids.timelineOf(earlier.vmid);
   const periodOf = ({ lastSeenMs }: VanishedGuest) => periodAt(timeline, toNodeSeconds(timeline, lastSeenMs));
-  return areOfOtherGuests(periodOf(a), periodOf(b));
+  return (
+    areOfOtherGuests(periodOf(earlier), periodOf(later)) ||
+    (earlier.loss === 'confirmed' &&
+      periodOf(later).line.start === 'appeared' &&
+      isNewSince(periodOf(later), toNodeSeconds(timeline, earlier.lastSeenMs)))
+  );
 }
 
 /** Whether a listed guest is the saved guest with its VMID. Its name decides only until its configuration has been read. */

@@ -147,7 +147,8 @@ export class LostGuestFinder {
   ): Promise<LossEvidence['isRecovered']> {
     const { recoveries, sources, clusterKeys } = this.#options;
     const restored = (await recoveries?.listGuests(key)) ?? [];
-    const replaced = new Set(originalsIn(key, restored));
+    // An original that had vanished cannot return, so a later guest that looks like it is a loss of its own.
+    const replaced = new Set(originalsIn(key, restored).filter(({ hasVanished }) => !hasVanished));
     const byVmid = groupBy(
       restored.filter(({ recovery }) => recovery.source === key),
       ({ vmid }) => vmid,

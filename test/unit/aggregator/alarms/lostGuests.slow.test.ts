@@ -3,8 +3,10 @@ import { loadVanished } from '../../../../src/aggregator/collect/backups/backupI
 import { toFleetStatus } from '../../../../src/cli/status/fleetStatus.ts';
 import type { Attention } from '../../../../src/contract/alarms/attentionRoutes.ts';
 import { lostGuestMessages as messages } from '../../../../src/domain/alarms/rules/lostGuestMessages.ts';
+import { installMedia, local } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { addGuest, removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
+import { addFiles } from '../../../../src/simulator/world/storageSpec.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
@@ -207,6 +209,42 @@ describe('lost guests', function () {
     await site.request('POST', dismissals, {});
     await expectLost();
   });
+
+  /** Replaces a lost container with a clone that has its VMID, name and MAC address, and whose task names no VMID. */
+  async function cloneLookAlike(): Promise<number> {
+    await open({ release: '8.4', guests: 6 });
+    const { vmid, name, config } = site.guests.find(({ type }) => type === 'lxc') ?? assert.fail();
+    const write = async (method: 'POST' | 'PUT', path: string, params: Record<string, string | number>) => {
+      await site.operatorApi.write(method, `/nodes/sim-n01/lxc${path}`, params);
+      await site.run(30_000);
+    };
+    await site.stop();
+    reinstall(site.actualState, site.clock.now());
+    await site.run(60_000);
+    const template = installMedia.find(({ content }) => content === 'vztmpl') ?? assert.fail();
+    addFiles(site.actualState, [{ ...local, files: [template] }], site.clock.now());
+    await write('POST', '', {
+      vmid: 110,
+      ostemplate: `local:vztmpl/${template.name}`,
+      rootfs: 'local-zfs:1',
+    });
+    await write('POST', '/110/clone', { newid: vmid, hostname: name, full: 1 });
+    await write('PUT', `/${vmid}/config`, { net0: String(config.get('net0')) });
+    await site.start();
+    await site.run(saveMs);
+    return vmid;
+  }
+
+  for (const isRecovered of [true, false])
+    it(`include a clone that looks like a guest that ${isRecovered ? 'was recovered beside it' : 'is still lost'}`, async () => {
+      const vmid = await cloneLookAlike();
+      if (isRecovered) await recover(site, inPlace);
+      await site.run(saveMs);
+      await lose();
+      await site.run(60_000);
+      await recover(site, inPlace);
+      await expectLost(vmid, 110);
+    });
 
   it('are found if guests were restored and created before the host was reconnected', async () => {
     await open();

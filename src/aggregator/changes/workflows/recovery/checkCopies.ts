@@ -21,7 +21,7 @@ import { firstRefusal } from '../../checks/guards/rules.ts';
 import { readTaskHistory } from '../../facts/cluster/taskHistory.ts';
 import { listsAllGuests } from '../../facts/cluster/volumeUse.ts';
 import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf } from './lostGuests.ts';
+import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf, wasRecoveredBeside } from './lostGuests.ts';
 import { addFindings, doubtResult, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
 import { checkSurvivingDisks } from './survivingDisks.ts';
 
@@ -47,7 +47,9 @@ export async function checkCopies(
     hasVanished: hasVanished(guest, choices),
     seenAtSeconds: hasVanished(guest, choices) ? seenAtSecondsOf(draft) : undefined,
   };
-  const rows = context.earlier.filter((row) => isRecoveryOf(row, guest, backup));
+  const rows = context.earlier.filter(
+    (row) => isRecoveryOf(row, guest, backup) && !wasRecoveredBeside(row, guest),
+  );
   if (await skipIfFinished(context, draft, rows)) return;
   // If the original has run since a recovery, that copy is as doubtful as any other.
   const isWholeSource = choices.source !== choices.target && choices.source_node === undefined;

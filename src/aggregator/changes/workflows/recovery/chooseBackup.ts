@@ -17,7 +17,14 @@ import { restoreMessages } from '../../checks/restore/restoreMessages.ts';
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import { readTaskHistory } from '../../facts/cluster/taskHistory.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
-import { isKnownBackup, isOneGuest, matchOf, savedIdentityOf, vmidsOf } from './lostGuests.ts';
+import {
+  isKnownBackup,
+  isOneGuest,
+  matchOf,
+  savedIdentityOf,
+  vmidsOf,
+  wasRecoveredBeside,
+} from './lostGuests.ts';
 import { addFindings, type GuestDraft, type LostGuest, type PlanContext } from './planContext.ts';
 import type { TargetListing } from './targetBackups.ts';
 import { byNewest } from './targetBackups.ts';
@@ -134,17 +141,22 @@ async function search(
 
 /** Returns whether another guest had a lost guest's VMID at a time. If it also had its MAC address, their backups look alike. */
 async function readOtherGuests(
-  { choices, probe, saved }: PlanContext,
-  { vmid, lastSeenMs }: LostGuest,
+  { choices, earlier, probe, saved }: PlanContext,
+  lost: LostGuest,
 ): Promise<(seconds: number) => boolean> {
+  const { vmid, lastSeenMs } = lost;
   if (lastSeenMs === 0) return () => false;
   const isInPlace = choices.source === choices.target;
   const timeline = (isInPlace ? (await readTaskHistory(probe)).timelines : saved.timelines).of(vmid);
   const guest = { timeline, identity: null, atSeconds: toNodeSeconds(timeline, lastSeenMs) };
+  const hasRecoveredLookalike = earlier.some((row) => wasRecoveredBeside(row, lost));
   return (atSeconds) => {
     const relation = relateGuests({ timeline, atSeconds, identity: null }, guest);
-    // An earlier backup that may be its own is better than none.
-    return relation === 'other' || (relation === 'unproven' && atSeconds > guest.atSeconds);
+    // An earlier backup that may be its own is better than none, unless its guest was recovered beside this one.
+    return (
+      relation === 'other' ||
+      (relation === 'unproven' && (atSeconds > guest.atSeconds || hasRecoveredLookalike))
+    );
   };
 }
 

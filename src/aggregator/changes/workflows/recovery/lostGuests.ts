@@ -34,6 +34,17 @@ export function isRecoveryOf(row: RecoveredGuest, guest: Candidate, backup?: Ins
   return hasHadVmid && row.kind === guest.kind && isOriginalIn(row, { identity: identityOf(guest, backup) });
 }
 
+/** Whether a recovery has restored a vanished guest under a new VMID, while this guest had its VMID and looked like it. */
+export function wasRecoveredBeside(row: RecoveredGuest, guest: Candidate): boolean {
+  return (
+    row.hasVanished === true &&
+    row.vmid === guest.vmid &&
+    row.newVmid !== guest.vmid &&
+    row.recovery.createdAtMs < guest.lastSeenMs &&
+    isRecoveryOf(row, guest)
+  );
+}
+
 /** Whether the source is known to have the guest no longer. */
 export function hasVanished({ listed, lastSeenMs }: Candidate, { source, target }: RecoveryChoices): boolean {
   return listed === undefined && (source === target || lastSeenMs > 0);
