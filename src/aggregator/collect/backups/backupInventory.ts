@@ -343,6 +343,11 @@ export function hasKnownBackup({ copies = [] }: SavedGuest): boolean {
   return copies.some(({ backup }) => backup !== null);
 }
 
+/** Whether one of those backups counted as the guest's own, and as usable. */
+export function hasUsableBackup({ copies = [] }: SavedGuest): boolean {
+  return copies.some(({ usableMs }) => usableMs !== null);
+}
+
 function vanishedKey({ vmid, name, profile }: SavedGuest): string {
   return `${vmid} ${name} ${profile?.networks[0]?.mac}`;
 }
@@ -353,9 +358,7 @@ function vanishedKey({ vmid, name, profile }: SavedGuest): string {
  */
 export function findLookAlikes(rows: readonly VanishedGuest[]): Set<VanishedGuest> {
   const rank = (row: VanishedGuest): number =>
-    (row.loss === 'dismissed' ? 0 : 3) +
-    Number(hasKnownBackup(row)) +
-    Number(row.copies?.some(({ usableMs }) => usableMs !== null) ?? false);
+    (row.loss === 'dismissed' ? 0 : 3) + Number(hasKnownBackup(row)) + Number(hasUsableBackup(row));
   return new Set(
     [...groupBy(rows, vanishedKey).values()].flatMap((alike) =>
       alike.toSorted((a, b) => rank(b) - rank(a) || b.lastSeenMs - a.lastSeenMs).slice(1),

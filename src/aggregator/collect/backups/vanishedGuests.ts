@@ -8,8 +8,20 @@ import { attempts, replacesGuest } from '../tasks/lifecycleTasks.ts';
 import { hasTaskSucceeded, isMigrationTask, isStartTask } from '../tasks/taskTypes.ts';
 import { type Relation, relateGuests } from '../vmids/relateGuests.ts';
 import { isArrival } from '../vmids/vmidLedger.ts';
-import { areOfOtherGuests, isNewSince, periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
-import { lastIdentityOf, type SavedCluster, type SavedGuest, type VanishedGuest } from './backupInventory.ts';
+import {
+  areOfOtherGuests,
+  hasUnnamedClone,
+  isNewSince,
+  periodAt,
+  toNodeSeconds,
+} from '../vmids/vmidTimeline.ts';
+import {
+  hasUsableBackup,
+  lastIdentityOf,
+  type SavedCluster,
+  type SavedGuest,
+  type VanishedGuest,
+} from './backupInventory.ts';
 import type { BackupReader } from './backupReader.ts';
 
 /** Compares a cluster's saved guests with its list and its tasks, without sending a request. */
@@ -36,15 +48,20 @@ export function relateRow(
   );
 }
 
-/** Whether a later row with the same VMID is a loss of its own. A guest that could not end a confirmed loss is one. */
+/**
+ * Whether a later row with the same VMID is a loss of its own. If its guest is not proven to be another one, it is if
+ * it may be a clone, or has a newer backup, which a recovery of the earlier row would not choose.
+ */
 export function areDistinctRows(reader: BackupReader, earlier: VanishedGuest, later: VanishedGuest): boolean {
   const timeline = reader.vmids.timelineOf(earlier.vmid);
-  const periodOf = ({ lastSeenMs }: VanishedGuest) => periodAt(timeline, toNodeSeconds(timeline, lastSeenMs));
+  const earlierSeconds = toNodeSeconds(timeline, earlier.lastSeenMs);
+  const laterSeconds = toNodeSeconds(timeline, later.lastSeenMs);
+  const period = periodAt(timeline, laterSeconds);
   return (
-    areOfOtherGuests(periodOf(earlier), periodOf(later)) ||
+    areOfOtherGuests(periodAt(timeline, earlierSeconds), period) ||
     (earlier.loss === 'confirmed' &&
-      periodOf(later).line.start === 'appeared' &&
-      isNewSince(periodOf(later), toNodeSeconds(timeline, earlier.lastSeenMs)))
+      isNewSince(period, earlierSeconds) &&
+      (hasUsableBackup(later) || hasUnnamedClone(timeline, earlierSeconds, laterSeconds)))
   );
 }
 

@@ -101,8 +101,6 @@ export class VmidTimelines {
     const proofs = (this.ledger.proofs.get(vmid) ?? none).filter(
       ({ atSeconds }) => fromSeconds < atSeconds && atSeconds <= untilSeconds,
     );
-    const isCloneInside = (gap: LedgerGap): boolean =>
-      gap.upid !== undefined && fromSeconds <= gap.fromSeconds && gap.fromSeconds <= untilSeconds;
     const hadGuest =
       end === null
         ? this.ledger.guests.has(vmid)
@@ -113,7 +111,10 @@ export class VmidTimelines {
       start,
       end,
       isVacant:
-        start !== null && !isArrival(start.type) && !hadGuest && !this.ledger.gaps.some(isCloneInside),
+        start !== null &&
+        !isArrival(start.type) &&
+        !hadGuest &&
+        !hasUnnamedClone(this.ledger, fromSeconds, untilSeconds),
       proofs: proofs.length === 0 ? none : proofs,
       ...this.#descent(vmid, index, start, proofs),
     };
@@ -201,6 +202,17 @@ export function lastGapBetween(
     gap.fromSeconds <= untilSeconds && fromSeconds <= gap.untilSeconds;
   const ends = gaps.filter(overlaps).map((gap) => gap.untilSeconds);
   return ends.length === 0 ? null : Math.max(...ends);
+}
+
+/** Whether a clone was made between two times whose VMID is not known, as before version 9.2. */
+export function hasUnnamedClone(
+  { gaps }: Pick<VmidTimeline, 'gaps'>,
+  fromSeconds: number,
+  untilSeconds: number,
+): boolean {
+  return gaps.some(
+    (gap) => gap.upid !== undefined && fromSeconds <= gap.fromSeconds && gap.fromSeconds <= untilSeconds,
+  );
 }
 
 /** Whether there is a gap between two times, in either order. */

@@ -59,6 +59,12 @@ describe('lost guests', function () {
   }
   const create = (vmid: number, name: string) =>
     site.operatorApi.write('POST', '/nodes/sim-n01/qemu', { vmid, name, net0: 'virtio,bridge=vmbr0' });
+  async function backUp(vmid: number): Promise<void> {
+    await site.operatorApi.write('POST', '/nodes/sim-n01/vzdump', { vmid, storage: 'pbs', remove: 0 });
+    await site.run(saveMs);
+    await site.refresh();
+    await site.run(saveMs);
+  }
   function restoreByHand(vmid: number, options = {}): Promise<unknown> {
     const archive =
       site.actualState.volumes.listByStorage('', 'pbs').findLast((row) => row.vmid === vmid)?.volid ??
@@ -245,6 +251,63 @@ describe('lost guests', function () {
       await recover(site, inPlace);
       await expectLost(vmid, 110);
     });
+
+  it('do not get the backup of a clone that has taken their former VMID and looks like them', async () => {
+    const vmid = await cloneLookAlike();
+    const { name } = site.guest(vmid);
+    await recover(site, inPlace);
+    await backUp(vmid);
+    await lose();
+    await site.run(60_000);
+    const alike = (await planFor(site, inPlace)).guests.filter((guest) => guest.name === name);
+    assert.deepEqual(
+      alike.map(({ status }) => status),
+      ['ready', 'ready'],
+    );
+    assert.notDeepEqual(alike[0]?.backup, alike[1]?.backup);
+  });
+
+  /** Loses all guests, and puts one container back by hand, with its disks. */
+  async function copyBack() {
+    await open({ guests: 6 });
+    const guest = site.guests.find(({ type }) => type === 'lxc') ?? assert.fail();
+    const saved = { ...guest };
+    const state = site.actualState;
+    const disks = state.volumes.listByGuest(guest.vmid).filter(({ backup }) => !backup);
+    await lose();
+    await site.run(saveMs);
+    for (const disk of disks) state.volumes.put(disk);
+    state.guests.set(guest.vmid, Object.assign(guest, saved));
+    state.store.guestNodes.set(guest.vmid, site.node(0).name);
+    state.revision += 1;
+    await site.run(saveMs);
+    return guest;
+  }
+
+  for (const isRecovered of [true, false])
+    it(`come back after a second loss if they were copied back by hand${isRecovered ? ', and recovered beside that' : ''}`, async () => {
+      const guest = await copyBack();
+      if (isRecovered) await recover(site, inPlace);
+      await site.run(saveMs);
+      await lose();
+      await site.run(60_000);
+      await recover(site, inPlace);
+      await expectLost();
+      assert.equal(site.guest(guest.vmid).name, guest.name);
+    });
+
+  it('get the backup that was made after they were copied back by hand', async () => {
+    const { vmid } = await copyBack();
+    await backUp(vmid);
+    const newest = site.actualState.volumes.listByStorage('', 'pbs').findLast((row) => row.vmid === vmid);
+    await lose();
+    await site.run(60_000);
+    const { guests } = await planFor(site, { ...inPlace, only: [vmid] });
+    assert.deepEqual(
+      guests.map(({ backup }) => backup),
+      [newest?.volid],
+    );
+  });
 
   it('are found if guests were restored and created before the host was reconnected', async () => {
     await open();

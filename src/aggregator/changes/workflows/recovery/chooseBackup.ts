@@ -8,7 +8,7 @@ import { parseNics } from '../../../../pve/guestConfig.ts';
 import { readNumber } from '../../../../pve/values.ts';
 import { backupNameOf } from '../../../collect/backups/testedBackups.ts';
 import { relateGuests } from '../../../collect/vmids/relateGuests.ts';
-import { toNodeSeconds } from '../../../collect/vmids/vmidTimeline.ts';
+import { hasUnnamedClone, isNewSince, periodAt, toNodeSeconds } from '../../../collect/vmids/vmidTimeline.ts';
 import { blocked, type CheckResult, warning } from '../../checks/findings/checkResult.ts';
 import { backupRules } from '../../checks/guards/duplicates/recoveryRules.ts';
 import { firstRefusal } from '../../checks/guards/rules.ts';
@@ -98,10 +98,9 @@ async function search(
   const all = toListedBackups(listing, listing.isShared);
   const isOfOtherGuest = await readOtherGuests(context, guest);
   const isOfLookalike = (row: ListedBackup): boolean =>
-    row.vmid === guest.vmid &&
     row.volume !== guest.choices.backup &&
-    ((isOfOtherGuest(row.taken_at ?? 0) && !isKnownBackup(guest, row)) ||
-      isOfTwin(context, guest, row.taken_at ?? 0));
+    ((isOfOtherGuest(row.vmid, row.taken_at ?? 0) && !isKnownBackup(guest, row)) ||
+      (row.vmid === guest.vmid && isOfTwin(context, guest, row.taken_at ?? 0)));
   const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && !isOfLookalike(row));
   const tryRows = async (rows: readonly ListedBackup[], chosen?: string) => {
     const attempts = rows.filter((row, index) =>
@@ -139,23 +138,27 @@ async function search(
   };
 }
 
-/** Returns whether another guest had a lost guest's VMID at a time. If it also had its MAC address, their backups look alike. */
+/** Returns whether another guest had one of a lost guest's VMIDs at a time. If it also had its MAC address, their backups look alike. */
 async function readOtherGuests(
   { choices, earlier, probe, saved }: PlanContext,
   lost: LostGuest,
-): Promise<(seconds: number) => boolean> {
-  const { vmid, lastSeenMs } = lost;
-  if (lastSeenMs === 0) return () => false;
+): Promise<(vmid: number | null, seconds: number) => boolean> {
+  if (lost.lastSeenMs === 0) return () => false;
   const isInPlace = choices.source === choices.target;
-  const timeline = (isInPlace ? (await readTaskHistory(probe)).timelines : saved.timelines).of(vmid);
-  const guest = { timeline, identity: null, atSeconds: toNodeSeconds(timeline, lastSeenMs) };
+  const timelines = isInPlace ? (await readTaskHistory(probe)).timelines : saved.timelines;
+  const timeline = timelines.of(lost.vmid);
+  const guest = { timeline, identity: null, atSeconds: toNodeSeconds(timeline, lost.lastSeenMs) };
+  const source = periodAt(timeline, guest.atSeconds).start?.source;
   const hasRecoveredLookalike = earlier.some((row) => wasRecoveredBeside(row, lost));
-  return (atSeconds) => {
+  return (vmid, atSeconds) => {
+    if (vmid !== lost.vmid)
+      return vmid === source?.vmid && isNewSince(periodAt(timelines.of(vmid), atSeconds), source.atSeconds);
     const relation = relateGuests({ timeline, atSeconds, identity: null }, guest);
-    // An earlier backup that may be its own is better than none, unless its guest was recovered beside this one.
+    if (relation !== 'unproven') return relation === 'other';
+    // An earlier backup that may be its own is better than none, unless it may be a clone beside that backup's guest.
     return (
-      relation === 'other' ||
-      (relation === 'unproven' && (atSeconds > guest.atSeconds || hasRecoveredLookalike))
+      atSeconds > guest.atSeconds ||
+      (hasRecoveredLookalike && hasUnnamedClone(timeline, atSeconds, guest.atSeconds))
     );
   };
 }
