@@ -199,6 +199,44 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines, incident);
   });
 
+  it('report an outage of a few seconds that only the standby has seen', async () => {
+    const first = await start();
+    await start();
+    const stall = first.stallPolling();
+    await show(3, nodeAlarm('pve3', { sinceMs: clock.now() }));
+    await show(2);
+    stall.dispose();
+    await show(60);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  it('report an outage whose node responds again just as its cluster has loaded', async () => {
+    fleet.isIncomplete = true;
+    await start();
+    await show(3, nodeAlarm('pve3', { sinceMs: clock.now() }));
+    fleet.isIncomplete = false;
+    fleet.respondingNodes = ['pve3'];
+    await clock.advance(1_000);
+    await show(60);
+    assert.deepEqual(channel.lines, incident);
+  });
+
+  for (const [seconds, expected] of [
+    [10, []],
+    [30, incident],
+  ] as const)
+    it(`send ${expected.length} messages if only the standby has seen a node isolated for ${seconds}s`, async () => {
+      const first = await start();
+      await start();
+      const stall = first.stallPolling();
+      fleet.respondingNodes = ['pve3'];
+      await show(seconds, nodeAlarm('pve3', { sinceMs: clock.now() }));
+      await show(2);
+      stall.dispose();
+      await show(60);
+      assert.deepEqual(channel.lines, expected);
+    });
+
   it('do not report an outage again that the standby has seen from the isolated node', async () => {
     const first = await start();
     await start();

@@ -61,6 +61,8 @@ export class FakeFleet {
   isProgressing = true;
   /** Whether the guests and HA are still on their first load. */
   isIncomplete = false;
+  /** The nodes that respond although they have an alarm. A node without one has returned, and responds too. */
+  respondingNodes: readonly string[] = [];
   removedCluster: string | null = null;
   requests: readonly PendingApprovalRequest[] = [];
   notices: readonly Notice[] = [];
@@ -119,7 +121,9 @@ export class FakeFleet {
         hasLeftBackupTarget: () => false,
         hasLostGuest: () => false,
         hasBootedSince: () => false,
-        isOnlyIsolated: () => false,
+        isOnlyIsolated: ({ id, kind, subject }) =>
+          kind === 'nodeLost' &&
+          (this.respondingNodes.includes(subject) || !alarms.all().some((alarm) => alarm.id === id)),
         hasRestartedSince: () => false,
         hasCluster: (key) => key !== this.removedCluster,
         clusters: () => clusters,

@@ -13,6 +13,7 @@ import type { Channel } from './channels/channel.ts';
 import { channelAlarmId } from './deliveryAlarms.ts';
 import type { AlarmDelivery } from './deliveryStatus.ts';
 import { EvidenceEvents } from './evidenceEvents.ts';
+import { isBriefIsolation } from './flapDetection.ts';
 import { IncidentTracker, resolveDelayMs } from './incidentTracker.ts';
 import { isDefiniteOutage, ObservedOutages, withHandledOutages } from './missedOutages.ts';
 import { selectForChannel } from './noticeKinds.ts';
@@ -251,13 +252,14 @@ export class ChannelWorker {
     return (cluster === null ? null : view.statusReadAtMs(cluster)) ?? clock.now();
   }
 
-  /** An outage that the tracker has not announced was suppressed, unless its cluster is still loading. */
+  /** An outage that the tracker has not announced was suppressed, unless its cluster is loading or its node may rejoin. */
   #recordHandled(ledger: ChannelLedger, alarms: readonly FleetAlarm[], missed: readonly FleetAlarm[]): void {
     const { view, clock } = this.#options;
     const announced = [...ledger.incidents.values()].map(({ alarm }) => alarm).filter(isOutage);
     const decided = alarms
       .filter(isDefiniteOutage)
-      .filter(({ cluster }) => cluster === null || !view.isIncomplete(cluster));
+      .filter(({ cluster }) => cluster === null || !view.isIncomplete(cluster))
+      .filter((alarm) => !isBriefIsolation(alarm, clock.now() - alarm.sinceMs, view));
     ledger.handledOutages = withHandledOutages(
       ledger.handledOutages,
       [...announced, ...decided, ...missed],

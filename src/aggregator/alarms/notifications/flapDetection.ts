@@ -2,6 +2,7 @@ import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { flappingThreshold, NodeDepartureTracker } from '../../../domain/model/nodeDepartures.ts';
 import { fenceTimeSeconds } from '../../../ha/prediction/haTimings.ts';
 import type { Incident } from '../../store/records/incident.ts';
+import type { AlarmView } from './alarmView.ts';
 
 /** Recognizes the brief outages of a flapping node or host, which belong to one incident. */
 
@@ -10,6 +11,19 @@ export const maxFlapMs = fenceTimeSeconds * 1_000;
 
 /** An outage of a flapping host that lasts this long is sent. */
 export const maxHostFlapMs = 10 * 60_000;
+
+/** A restart of Corosync, as in an update, takes a node out for about ten seconds. Its watchdog allows 60. */
+const rejoinMs = 20_000;
+
+/**
+ * Whether a current alarm may report only a restart of Corosync. An outage that is over cannot be judged this way,
+ * because its node responds again in any case.
+ *
+ * @param durationMs how long the alarm has lasted.
+ */
+export function isBriefIsolation(alarm: FleetAlarm, durationMs: number, view: AlarmView): boolean {
+  return durationMs < rejoinMs && view.isOnlyIsolated(alarm);
+}
 
 /** Whether an alarm is the warning about a flapping node. */
 export function isFlappingWarning({ kind }: FleetAlarm): boolean {

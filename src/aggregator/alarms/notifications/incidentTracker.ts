@@ -20,7 +20,7 @@ import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { AlarmView } from './alarmView.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
-import { HostFlaps, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
+import { HostFlaps, isBriefIsolation, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
 import { announcesEnd, isInterimStep, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import {
   escalatesOnNewGuests,
@@ -56,8 +56,6 @@ const reminderSettleMs = 2_000;
  * collector time to detect whether quorum was lost instead.
  */
 const partitionSettleMs = 6_000;
-/** A restart of Corosync, as in an update, takes a node out for about ten seconds. Its watchdog allows 60. */
-const rejoinMs = 20_000;
 /** How long to delay a message until its cluster has fully loaded, because a sent message cannot be corrected. */
 const maxLoadWaitMs = 10_000;
 /** How long the alarm rules and the list of clusters take to load their state from a store that has returned. */
@@ -131,7 +129,8 @@ export class IncidentTracker {
   /**
    * Updates the ledger's incidents and returns the events to send.
    *
-   * @param missed outages that have already ended. They are passed only once, so they do not wait for a cluster to load.
+   * @param missed outages that have already ended. They are passed only once, so they wait neither for a cluster
+   * to load nor for a node to rejoin.
    */
   evaluate(
     all: readonly FleetAlarm[],
@@ -218,11 +217,12 @@ export class IncidentTracker {
           this.#ledger.setIncident(key, { ...incident, baseline: toBaseline(alarm) });
         continue;
       }
-      const isAwaitingLoad =
-        state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !missed.includes(current);
+      const isMissed = missed.includes(current);
+      const isAwaitingLoad = state !== 'reminder' && this.#isLoading(alarm, nowMs - sinceMs) && !isMissed;
       const hold: Hold | null = isAwaitingLoad
         ? { reason: 'loading' }
-        : (this.#findDelay(alarm, state, sinceMs, isGrouping) ?? this.#checkRateLimit(alarm, nowMs));
+        : (this.#findDelay(alarm, state, sinceMs, { isGrouping, isMissed }) ??
+          this.#checkRateLimit(alarm, nowMs));
       if (hold !== null) holds.set(key, hold);
       else if (isGrouping && state === 'started') starts.push({ alarm, waitedMs: nowMs - sinceMs });
       else announce(alarm, state);
@@ -370,7 +370,12 @@ export class IncidentTracker {
   }
 
   /** Returns why a change must wait, or `null` if it is due. */
-  #findDelay(alarm: FleetAlarm, state: PendingChange, sinceMs: number, isGrouping: boolean): Hold | null {
+  #findDelay(
+    alarm: FleetAlarm,
+    state: PendingChange,
+    sinceMs: number,
+    { isGrouping, isMissed }: { readonly isGrouping: boolean; readonly isMissed: boolean },
+  ): Hold | null {
     const nowMs = this.#clock.monotonicMs();
     const observedMs = nowMs - sinceMs;
     const ageMs = this.#clock.now() - alarm.sinceMs;
@@ -384,7 +389,7 @@ export class IncidentTracker {
     if (isHostFlap || this.#outages.isFlap(alarm)) return { reason: 'flapping' };
     const cause = this.#outages.findCause(alarm, sinceMs, nowMs);
     if (cause !== undefined) return { reason: 'partOfOther', cause };
-    if (state === 'started' && this.#view.isOnlyIsolated(alarm) && Math.max(observedMs, ageMs) < rejoinMs)
+    if (state === 'started' && !isMissed && isBriefIsolation(alarm, Math.max(observedMs, ageMs), this.#view))
       return { reason: 'settling' };
     if (this.#outages.isUnconfirmedPartition(alarm))
       return unless(observedMs >= partitionSettleMs + 2 * this.#view.pollIntervalMs());

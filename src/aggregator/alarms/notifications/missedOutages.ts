@@ -5,7 +5,7 @@ import { outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 import type { HandledOutage, ObservedOutage } from '../../store/records/incident.ts';
 import { leaseMs, maxMissedOutageAgeMs } from '../../store/records/outboxStore.ts';
 import type { AlarmView } from './alarmView.ts';
-import { isFlap, isFlappingWarning } from './flapDetection.ts';
+import { isBriefIsolation, isFlap, isFlappingWarning } from './flapDetection.ts';
 
 /**
  * Finds the outages that ended before a channel's sender handled them. A valid lease does not prove that the sender has
@@ -50,7 +50,9 @@ export class ObservedOutages {
       const lastReadMs = this.#readAtMs(alarm) ?? this.#clock.now();
       const previous = this.#own.get(key);
       const isNew = previous === undefined || previous.hasEnded;
-      if (isNew && isFlap(alarm, lastReadMs - alarm.sinceMs, warnings)) continue;
+      const durationMs = lastReadMs - alarm.sinceMs;
+      if (isNew && (isFlap(alarm, durationMs, warnings) || isBriefIsolation(alarm, durationMs, this.#view)))
+        continue;
       hasBegun ||= isNew;
       this.#own.set(key, {
         alarm,
