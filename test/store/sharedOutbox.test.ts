@@ -221,13 +221,15 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines, incident);
   });
 
-  for (const [seconds, expected] of [
-    [10, []],
-    [30, incident],
+  for (const [seconds, startSeconds, expected] of [
+    [10, 0, []],
+    [25, 0, incident],
+    [25, 15, incident],
   ] as const)
-    it(`send ${expected.length} messages if only the standby has seen a node isolated for ${seconds}s`, async () => {
+    it(`send ${expected.length} messages if only the standby has seen a node isolated for ${seconds}s, after ${startSeconds}s of idling`, async () => {
       const first = await start();
       await start();
+      await show(startSeconds);
       const stall = first.stallPolling();
       fleet.respondingNodes = ['pve3'];
       await show(seconds, nodeAlarm('pve3', { sinceMs: clock.now() }));
@@ -236,6 +238,20 @@ describe('aggregators that share a store', () => {
       await show(60);
       assert.deepEqual(channel.lines, expected);
     });
+
+  it('do not report a brief isolation that the standby has seen from the isolated node', async () => {
+    const other = new FakeFleet(clock);
+    await start();
+    await other
+      .createAggregator(store.outbox, () => channel)
+      .service.update({ channels: [channelConfig('ops')], heartbeat });
+    fleet.respondingNodes = ['pve3'];
+    other.set(clusterWideAlarm('quorumLost', { sinceMs: clock.now() }));
+    await show(10, nodeAlarm('pve3', { sinceMs: clock.now() }));
+    other.set();
+    await show(60);
+    assert.deepEqual(channel.lines, []);
+  });
 
   it('do not report an outage again that the standby has seen from the isolated node', async () => {
     const first = await start();

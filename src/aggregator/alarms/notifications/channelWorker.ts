@@ -105,7 +105,7 @@ export class ChannelWorker {
 
   /** Whether the channel needs further evaluations, even if the alarms stay the same. */
   get isSettling(): boolean {
-    if (!this.#isEvaluating || this.failure !== null || this.gaps.length > 0 || !this.#outages.isEmpty)
+    if (!this.#isEvaluating || this.failure !== null || this.gaps.length > 0 || this.#outages.isSettling)
       return true;
     if (this.#lease.ledger === null) return false;
     return this.#tracker?.isSettling === true || this.#evidence.isAwaitingEvidence || this.#hasOutdatedAlarms;
@@ -252,14 +252,19 @@ export class ChannelWorker {
     return (cluster === null ? null : view.statusReadAtMs(cluster)) ?? clock.now();
   }
 
-  /** An outage that the tracker has not announced was suppressed, unless its cluster is loading or its node may rejoin. */
+  /**
+   * An outage that the tracker has not announced was suppressed, unless its cluster is still loading, or its node has
+   * only just begun to respond again.
+   */
   #recordHandled(ledger: ChannelLedger, alarms: readonly FleetAlarm[], missed: readonly FleetAlarm[]): void {
     const { view, clock } = this.#options;
     const announced = [...ledger.incidents.values()].map(({ alarm }) => alarm).filter(isOutage);
+    const isReturning = (alarm: FleetAlarm): boolean =>
+      this.#outages.isOngoing(alarm) && isBriefIsolation(alarm, clock.now() - alarm.sinceMs, view);
     const decided = alarms
       .filter(isDefiniteOutage)
       .filter(({ cluster }) => cluster === null || !view.isIncomplete(cluster))
-      .filter((alarm) => !isBriefIsolation(alarm, clock.now() - alarm.sinceMs, view));
+      .filter((alarm) => !isReturning(alarm));
     ledger.handledOutages = withHandledOutages(
       ledger.handledOutages,
       [...announced, ...decided, ...missed],

@@ -80,7 +80,7 @@ export class IncidentTracker {
   readonly #view: AlarmView;
   readonly #clock: Clock;
   readonly #createdAtMs: number;
-  readonly #outages = new Outages();
+  readonly #outages: Outages;
   readonly #coldStarts = new ColdStarts();
   readonly #rateLimit = new AlarmRateLimit();
   readonly #hostFlaps = new HostFlaps();
@@ -101,6 +101,7 @@ export class IncidentTracker {
     this.#view = view;
     this.#clock = clock;
     this.#createdAtMs = clock.monotonicMs();
+    this.#outages = new Outages(view);
     this.#related = new RelatedAlarms(view.findCounterparts, () =>
       this.#openIncidents().filter(isOpenAtReceiver),
     );

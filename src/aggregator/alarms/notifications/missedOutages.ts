@@ -23,6 +23,8 @@ export class ObservedOutages {
   readonly #clock: Clock;
   /** The latest outage of each node, and of each cluster as a whole. */
   readonly #own = new Map<string, ObservedOutage>();
+  /** Whether the last update has skipped an isolation that may still become an outage. */
+  #isAwaitingRejoin = false;
   /** The outages in the store, as of the sender's last read. */
   stored: readonly ObservedOutage[] = [];
 
@@ -31,8 +33,14 @@ export class ObservedOutages {
     this.#clock = clock;
   }
 
-  get isEmpty(): boolean {
-    return this.#own.size + this.stored.length === 0;
+  /** Whether further updates are needed, even if the alarms stay the same. */
+  get isSettling(): boolean {
+    return this.#isAwaitingRejoin || this.#own.size + this.stored.length > 0;
+  }
+
+  /** Whether a current alarm has been recorded as an outage. */
+  isOngoing(alarm: FleetAlarm): boolean {
+    return this.#own.get(keyOf(scopeOf(alarm)))?.hasEnded === false;
   }
 
   /** Records the current alarms. Returns whether an outage has begun. */
@@ -46,13 +54,16 @@ export class ObservedOutages {
       else if (!outage.hasEnded) this.#own.set(key, { ...outage, hasEnded: true });
     }
     let hasBegun = false;
+    this.#isAwaitingRejoin = false;
     for (const [key, alarm] of active) {
       const lastReadMs = this.#readAtMs(alarm) ?? this.#clock.now();
       const previous = this.#own.get(key);
       const isNew = previous === undefined || previous.hasEnded;
-      const durationMs = lastReadMs - alarm.sinceMs;
-      if (isNew && (isFlap(alarm, durationMs, warnings) || isBriefIsolation(alarm, durationMs, this.#view)))
+      if (isNew && isFlap(alarm, lastReadMs - alarm.sinceMs, warnings)) continue;
+      if (isNew && isBriefIsolation(alarm, this.#clock.now() - alarm.sinceMs, this.#view)) {
+        this.#isAwaitingRejoin = true;
         continue;
+      }
       hasBegun ||= isNew;
       this.#own.set(key, {
         alarm,
@@ -73,14 +84,12 @@ export class ObservedOutages {
   missed(handled: readonly HandledOutage[]): FleetAlarm[] {
     const outages = [...this.stored, ...this.#own.values()].sort((a, b) => a.lastReadMs - b.lastReadMs);
     const latest = new Map(outages.map((outage) => [keyOf(scopeOf(outage.alarm)), outage]));
-    return [...latest]
+    return [...latest.values()]
       .filter(
-        ([key, outage]) =>
-          this.#own.get(key)?.hasEnded !== false &&
-          this.#isOver(outage) &&
-          this.#isUnhandled(outage, handled),
+        (outage) =>
+          !this.isOngoing(outage.alarm) && this.#isOver(outage) && this.#isUnhandled(outage, handled),
       )
-      .map(([, { alarm }]) => alarm);
+      .map(({ alarm }) => alarm);
   }
 
   /** Whether no late poll of this process can raise an outage, and its observer no longer reports it. */

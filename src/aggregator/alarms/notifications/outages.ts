@@ -3,7 +3,8 @@ import { attributionWindowMs, isOutage } from '../../../domain/alarms/alarmCause
 import { alarmKind, isAlarmKind, outageRoleOf } from '../../../domain/alarms/alarmKinds.ts';
 import { mayBeSameBackupFailure } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { incidentKey } from '../../store/records/incident.ts';
-import { isFlap, isFlappingWarning } from './flapDetection.ts';
+import type { AlarmView } from './alarmView.ts';
+import { isBriefIsolation, isFlap, isFlappingWarning } from './flapDetection.ts';
 
 /** Decides which alarms belong to an outage, so that the outage causes one message instead of many. */
 
@@ -67,6 +68,8 @@ interface Outage {
   readonly wasAnnounced: boolean;
   /** Whether it is only a brief outage of a flapping node, for which no message is sent. */
   readonly isFlap: boolean;
+  /** Whether it was still too brief for a message when it was last raised, as after a restart of Corosync. */
+  readonly isBriefIsolation: boolean;
   /** When the alarm disappeared, or `null` while it is raised. */
   readonly absentSinceMs: number | null;
   /** The last time at which the alarm was raised or its incident was open. */
@@ -75,8 +78,13 @@ interface Outage {
 
 /** The current and recent outages of all clusters, including acknowledged ones. Times are monotonic. */
 export class Outages {
+  readonly #view: AlarmView;
   readonly #byKey = new Map<string, Outage>();
   #byCluster = new Map<string | null, Outage[]>();
+
+  constructor(view: AlarmView) {
+    this.#view = view;
+  }
 
   get isEmpty(): boolean {
     return this.#byKey.size === 0;
@@ -111,6 +119,7 @@ export class Outages {
         firstSeenMs,
         wasAnnounced: announcedKeys.has(key),
         isFlap: !announcedKeys.has(key) && isFlap(alarm, durationMs, warnings),
+        isBriefIsolation: !announcedKeys.has(key) && isBriefIsolation(alarm, durationMs, this.#view),
         absentSinceMs: activeKeys.has(key) ? null : (known?.absentSinceMs ?? nowMs),
         lastOpenMs: nowMs,
       });
@@ -208,6 +217,7 @@ function isSameOutage(
   firstSeenMs: number,
   isFailingOver: boolean,
 ): boolean {
+  if (outage.isBriefIsolation && outage.absentSinceMs !== null) return false;
   const cause = outage.alarm.kind;
   // When quorum returns, nodes that are still offline raise their own alarms. These belong to the same outage.
   if (cause === 'quorumLost')

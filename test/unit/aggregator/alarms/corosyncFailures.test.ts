@@ -60,6 +60,24 @@ describe('a failure of Corosync', () => {
     });
   }
 
+  for (const [seconds, expected] of [
+    [10, []],
+    [45, ['resolved partitioned', 'started partitioned']],
+  ] as const)
+    it(`sends ${expected.length} messages if it lasts ${seconds}s, just after a restart on another node`, async () => {
+      const cluster = await start({ addressing: 'everyNode', ha: 2 });
+      cluster.takeSent();
+      breakNode(cluster, 1, 'corosyncStopped');
+      await cluster.run(10_000);
+      repairNode(cluster, 1);
+      await cluster.run(10_000);
+      breakNode(cluster, 2, 'corosyncStopped');
+      await cluster.run(seconds * 1_000);
+      repairNode(cluster, 2);
+      await cluster.run(90_000);
+      assert.deepEqual(cluster.takeSent(), expected);
+    });
+
   it('is reported after a planned reboot', async () => {
     const cluster = await start({ addressing: 'everyNode' });
     await cluster.post('operator', '/nodes/sim-n02/status', { command: 'shutdown' });
