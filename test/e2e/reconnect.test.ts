@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { waitUntil } from '../../scripts/lib/processes.ts';
 import { guestRecoveryMessages } from '../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import { reconnectMessages } from '../../src/contract/config/reconnectMessages.ts';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
@@ -13,6 +14,7 @@ import { messagePattern } from '../support/messagePattern.ts';
 import { blockFor, pasteBlock } from '../support/pasteBlock.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { connectNodes } from './support/connectNodes.ts';
+import { queryStore } from './support/extensionStorage.ts';
 import { waitForText } from './support/pages.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
 
@@ -46,6 +48,12 @@ describe('a reinstalled host in the editor', function () {
     const overview = await workbench.webviewFrame(overviewMessages.title());
     await overview.locator('tr[data-id$="/218"] [data-column=disk] .meter').waitFor();
     await overview.getByText(guestTableMessages.notLoadedCell()).first().waitFor({ state: 'detached' });
+    // The page can be complete before the guests are saved.
+    await waitUntil(
+      'the guests to be saved',
+      () => queryStore(workbench, 'select subject from backup_inventories').includes('cluster:edge-01'),
+      150_000,
+    );
     const { port } = new URL(simulator.clusters[0]?.url ?? '');
     const backups = simulator.world.cluster('home').world.volumes.listByStorage('', 'pbs');
     await simulator.close();

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import type { Page } from 'playwright-core';
 import { ownMarker, waitUntil } from '../../scripts/lib/processes.ts';
 import { findMarkedProcesses } from '../../scripts/lib/processMarker.mjs';
@@ -16,6 +15,7 @@ import { downPart } from '../support/statusTexts.ts';
 import { StoppableClock } from '../support/stoppableClock.ts';
 import { cleanUpAfterFailure } from './support/afterFailure.ts';
 import { connectNodes } from './support/connectNodes.ts';
+import { queryStore, storageFiles } from './support/extensionStorage.ts';
 import { waitMs } from './support/locators.ts';
 import { withSubject } from './support/textPatterns.ts';
 import { launchWorkbench, type Workbench } from './support/workbench.ts';
@@ -58,8 +58,6 @@ describe('a direct connection in two windows', function () {
     globSync(path.join(workbench.dataDir, 'data/logs/*/exthost*/*/Proxbox.log'))
       .sort()
       .map((file) => readFileSync(file, 'utf8').split('\n'));
-  const storageFiles = (pattern: string): string[] =>
-    globSync(path.join(workbench.dataDir, 'data/User/globalStorage/*', pattern));
 
   before(async () => {
     simulator = await startSimulator({
@@ -103,7 +101,7 @@ describe('a direct connection in two windows', function () {
 
   it('shows an event only in the window that last had the focus', async () => {
     const pages = [workbench.page, second];
-    const focusTimes = () => storageFiles('focus/*').map((file) => readFileSync(file, 'utf8'));
+    const focusTimes = () => storageFiles(workbench, 'focus/*').map((file) => readFileSync(file, 'utf8'));
     for (const [index, page] of pages.entries()) {
       const before = focusTimes().join();
       for (const each of pages) await setFocus(each, false);
@@ -152,18 +150,7 @@ describe('a direct connection in two windows', function () {
     }
     clock.resume();
     await waitUntil('the aggregator to end', () => aggregators().length === 0, waitMs);
-    const store = new DatabaseSync(storageFiles('stores/*.db')[0] ?? '');
-    try {
-      assert.deepEqual(
-        store
-          .prepare('select overall from intent_runs')
-          .all()
-          .map(({ overall }) => overall),
-        ['succeeded'],
-      );
-    } finally {
-      store.close();
-    }
+    assert.deepEqual(queryStore(workbench, 'select overall from intent_runs'), ['succeeded']);
     assert.equal(guest(4_003).status, 'running');
   });
 });
