@@ -19,6 +19,9 @@ const providerPort = 28_727;
 /** Fixed, because the name of the session cookie depends on the public URL. */
 const port = 28_726;
 
+/** Fixed, because a simulation dates its boots from today, and a boot after the recording counts as a crash. */
+const bootedAtMs = Date.UTC(2026, 0, 1);
+
 const users = {
   requester: { groups: ['admins'], preferred_username: 'sam' },
   namesake: { groups: ['lab-approvers'], preferred_username: 'sam' },
@@ -40,7 +43,10 @@ export async function startAccess(
   const publicUrl = `http://127.0.0.1:${port}`;
   const provider = await startIdentityProvider(publicUrl, users, providerPort);
   const running = await startWithStore(location, {
-    prepare,
+    prepare(simulator) {
+      for (const node of simulator.world.cluster('lab').world.nodes.values()) node.bootedAtMs = bootedAtMs;
+      prepare?.(simulator);
+    },
     port,
     settings: { publicUrl, oidc: { ...provider.config, groups } },
   }).catch(async (error: unknown) => {

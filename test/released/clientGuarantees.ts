@@ -28,6 +28,7 @@ export async function clientGuarantees(
   running: RunningStore,
   keys: Record<string, string>,
 ): Promise<string[]> {
+  await fillHistoryPage(running, keys);
   const lines = [
     ...(await flagGuarantees()),
     ...Object.entries(exitCodes).map(([name, code]) => `The exit code "${name}" of proxbox is ${code}`),
@@ -36,6 +37,13 @@ export async function clientGuarantees(
     ...(await toolGuarantees(running, keys.reader ?? '')),
   ];
   return [...new Set(lines)].sort();
+}
+
+/** `list_changes` has a cursor only after 50 changes in a week, and a recorded store's own changes soon get older. */
+async function fillHistoryPage(running: RunningStore, keys: Record<string, string>): Promise<void> {
+  const call = createCheckedClient(running, keys);
+  for (let index = 0; index < 50; index++)
+    await call('admin', 'POST', '/auth/keys', { actor: `script ${index}`, roles: ['viewer'] });
 }
 
 async function flagGuarantees(): Promise<string[]> {
