@@ -207,6 +207,8 @@ function isConsequence(alarm: FleetAlarm, outage: Outage, firstSeenMs: number, n
     return false;
   if ((isTransient || alarm.severity === 'critical') && !isFailingOver) return false;
   if (cause.severity === 'info' && nowMs - outage.firstSeenMs > maxPlannedOutageMs) return false;
+  // A restart of Corosync that got no message must not hide what fails after it.
+  if (outage.isBriefIsolation && firstSeenMs > (absentSinceMs ?? nowMs)) return false;
   return absentSinceMs !== null || alarm.sinceMs <= cause.sinceMs + attributionWindowMs;
 }
 

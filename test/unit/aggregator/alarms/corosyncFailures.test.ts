@@ -78,6 +78,18 @@ describe('a failure of Corosync', () => {
       assert.deepEqual(cluster.takeSent(), expected);
     });
 
+  it('does not hide a storage that fails just after a restart', async () => {
+    const cluster = await start({ addressing: 'firstNode' });
+    cluster.takeSent();
+    breakNode(cluster, 1, 'corosyncStopped');
+    await cluster.run(10_000);
+    repairNode(cluster, 1);
+    await cluster.run(10_000);
+    cluster.storage('nas').isUnreachable = true;
+    await cluster.run(35_000);
+    assert.deepEqual(cluster.takeSent(), ['started storageUnavailable']);
+  });
+
   it('is reported after a planned reboot', async () => {
     const cluster = await start({ addressing: 'everyNode' });
     await cluster.post('operator', '/nodes/sim-n02/status', { command: 'shutdown' });
