@@ -7,6 +7,7 @@ import { installMedia, local } from '../../../../src/simulator/world/defaultWorl
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { addGuest, removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
 import { addFiles } from '../../../../src/simulator/world/storageSpec.ts';
+import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
@@ -65,10 +66,11 @@ describe('lost guests', function () {
     await site.refresh();
     await site.run(saveMs);
   }
+  const newestBackupOf = (vmid: number): string =>
+    site.actualState.volumes.listByStorage('', 'pbs').findLast((row) => row.vmid === vmid)?.volid ??
+    assert.fail();
   function restoreByHand(vmid: number, options = {}): Promise<unknown> {
-    const archive =
-      site.actualState.volumes.listByStorage('', 'pbs').findLast((row) => row.vmid === vmid)?.volid ??
-      assert.fail();
+    const archive = newestBackupOf(vmid);
     return site.operatorApi.write('POST', '/nodes/sim-n01/qemu', { vmid, archive, ...options });
   }
 
@@ -252,6 +254,35 @@ describe('lost guests', function () {
       await expectLost(vmid, 110);
     });
 
+  it('include a clone that looks like a guest that was restored beside it by hand', async () => {
+    const vmid = await cloneLookAlike();
+    await guestLives(site, site, 'local-zfs').restore(newestBackupOf(vmid), 200);
+    await site.run(saveMs);
+    await site.refresh();
+    await site.run(saveMs);
+    await lose();
+    await site.run(60_000);
+    await recover(site, inPlace);
+    await expectLost(vmid, 110);
+  });
+
+  for (const [what, name, keepsMac, start] of [
+    ['name', undefined, false, false],
+    ['MAC address', 'other', true, false],
+    ['VMID only', 'other', false, true],
+  ] as const)
+    it(`${start ? 'start' : 'stay off'} beside a new VM with their ${what}`, async () => {
+      await open();
+      const lost = site.guest(100);
+      const net0 = keepsMac ? String(lost.config.get('net0')) : 'virtio,bridge=vmbr0';
+      await lose();
+      await site.run(saveMs);
+      await guestLives(site, site, 'local-zfs').create('qemu', 100, name ?? lost.name, { net0 });
+      await site.run(saveMs);
+      const { guests } = await planFor(site, { ...inPlace, only: [100] });
+      assert.partialDeepStrictEqual(guests, [{ name: lost.name, status: 'ready', start }]);
+    });
+
   it('do not get the backup of a clone that has taken their former VMID and looks like them', async () => {
     const vmid = await cloneLookAlike();
     const { name } = site.guest(vmid);
@@ -299,14 +330,28 @@ describe('lost guests', function () {
   it('get the backup that was made after they were copied back by hand', async () => {
     const { vmid } = await copyBack();
     await backUp(vmid);
-    const newest = site.actualState.volumes.listByStorage('', 'pbs').findLast((row) => row.vmid === vmid);
     await lose();
     await site.run(60_000);
     const { guests } = await planFor(site, { ...inPlace, only: [vmid] });
     assert.deepEqual(
       guests.map(({ backup }) => backup),
-      [newest?.volid],
+      [newestBackupOf(vmid)],
     );
+  });
+
+  it('are offered a backup that was made unobserved after they were copied back by hand', async () => {
+    const { vmid } = await copyBack();
+    await site.stop();
+    const newest = await guestLives(site).backUp(vmid);
+    await lose();
+    await site.start();
+    await site.run(saveMs);
+    const choices = { ...inPlace, only: [vmid] };
+    const [proposed] = (await planFor(site, choices)).guests;
+    assert.equal(proposed?.backups[0]?.volume, newest);
+    assert.partialDeepStrictEqual(proposed.findings, [{ code: 'backup_not_newest' }]);
+    const { guests } = await planFor(site, { ...choices, guests: [{ vmid, backup: newest }] });
+    assert.partialDeepStrictEqual(guests, [{ status: 'ready', backup: newest }]);
   });
 
   it('are found if guests were restored and created before the host was reconnected', async () => {

@@ -49,14 +49,15 @@ export async function chooseBackup(context: PlanContext, draft: GuestDraft): Pro
   const found = results.flatMap((result) => result.backup ?? []);
   const problems = results.flatMap((result) => result.problems);
   draft.hasForeignBackups = results.some(({ isVmidContested }) => isVmidContested);
-  draft.alternatives = results.flatMap(({ rows }) => rows).sort(byNewest);
+  const unproven = results.flatMap((result) => result.unproven ?? []);
+  draft.alternatives = [...results.flatMap(({ rows }) => rows), ...unproven].sort(byNewest);
   // An original that has returned can have newer backups with older data than the guest that replaced it.
   const isFormer = ({ listEntry }: InspectedBackup): number =>
     Number(listEntry.vmid !== guest.vmid && (listEntry.taken_at ?? 0) * 1000 <= guest.lastSeenMs);
   const [backup] = found.sort((a, b) => isFormer(a) - isFormer(b) || byNewest(a.listEntry, b.listEntry));
   if (backup !== undefined) {
     draft.backup = backup;
-    return addFindings(draft, ...gapFindings(context, draft, backup));
+    return addFindings(draft, ...gapFindings(context, draft, backup, unproven));
   }
   const problem = problems.find(({ code }) => chosen !== undefined || code !== 'unrelated_guest');
   const { target } = context.choices;
@@ -84,6 +85,8 @@ function describeAbsence({ choices, searchedStorages }: PlanContext, { copies }:
 interface SearchResult {
   readonly backup?: InspectedBackup;
   readonly rows: readonly ListedBackup[];
+  /** The newest backup that has the guest's IDs, but is not proposed because a later guest may have made it. */
+  readonly unproven: ListedBackup | undefined;
   readonly problems: readonly CheckResult[];
   /** Whether the newest backup with the guest's last VMID is that of another guest. */
   readonly isVmidContested: boolean;
@@ -96,12 +99,15 @@ async function search(
   isThorough: boolean,
 ): Promise<SearchResult> {
   const all = toListedBackups(listing, listing.isShared);
-  const isOfOtherGuest = await readOtherGuests(context, guest);
-  const isOfLookalike = (row: ListedBackup): boolean =>
-    row.volume !== guest.choices.backup &&
-    ((isOfOtherGuest(row.vmid, row.taken_at ?? 0) && !isKnownBackup(guest, row)) ||
-      (row.vmid === guest.vmid && isOfTwin(context, guest, row.taken_at ?? 0)));
-  const candidates = all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && !isOfLookalike(row));
+  const holderAt = await readHolders(context, guest);
+  const ownerOf = (row: ListedBackup): Holder => {
+    if (row.volume === guest.choices.backup) return 'own';
+    if (row.vmid === guest.vmid && isOfTwin(context, guest, row.taken_at ?? 0)) return 'other';
+    return isKnownBackup(guest, row) ? 'own' : holderAt(row.vmid, row.taken_at ?? 0);
+  };
+  const ownedBy = (holder: Holder): ListedBackup[] =>
+    all.filter((row) => row.kind === guest.kind && isOwnBackup(row) && ownerOf(row) === holder);
+  const candidates = ownedBy('own');
   const tryRows = async (rows: readonly ListedBackup[], chosen?: string) => {
     const attempts = rows.filter((row, index) =>
       chosen === undefined ? index < maxAttempts || isKnownBackup(guest, row) : row.volume === chosen,
@@ -130,20 +136,37 @@ async function search(
   const isNewestForeign =
     all[0]?.kind !== guest.kind ||
     rows[0] !== candidates[0] ||
-    all.some((row) => isOfLookalike(row) && (row.taken_at ?? 0) >= (rows[0]?.taken_at ?? 0));
+    all.some((row) => ownerOf(row) !== 'own' && (row.taken_at ?? 0) >= (rows[0]?.taken_at ?? 0));
   return {
     ...(await tryRows(chosen === undefined ? rows : candidates, chosen)),
     rows,
+    unproven: await findNewestWithIds(context, guest, listing, ownedBy('unproven')),
     isVmidContested: all[0]?.vmid === guest.vmid && isNewestForeign,
   };
 }
 
-/** Returns whether another guest had one of a lost guest's VMIDs at a time. If it also had its MAC address, their backups look alike. */
-async function readOtherGuests(
+async function findNewestWithIds(
+  context: PlanContext,
+  guest: LostGuest,
+  listing: TargetListing,
+  rows: readonly ListedBackup[],
+): Promise<ListedBackup | undefined> {
+  for (const row of rows.slice(0, maxAttempts)) {
+    const result = await inspect(context, guest, listing, row);
+    if (!('code' in result) && matchOf(guest, savedIdentityOf(result)) !== 'similar') return row;
+  }
+  return undefined;
+}
+
+/** `unproven`: a guest that came after the loss without a task, and may be the lost one or a clone. */
+type Holder = 'own' | 'other' | 'unproven';
+
+/** Returns which guest had one of a lost guest's VMIDs at a time. If they have one MAC address, their backups look alike. */
+async function readHolders(
   { choices, earlier, probe, saved }: PlanContext,
   lost: LostGuest,
-): Promise<(vmid: number | null, seconds: number) => boolean> {
-  if (lost.lastSeenMs === 0) return () => false;
+): Promise<(vmid: number | null, seconds: number) => Holder> {
+  if (lost.lastSeenMs === 0) return () => 'own';
   const isInPlace = choices.source === choices.target;
   const timelines = isInPlace ? (await readTaskHistory(probe)).timelines : saved.timelines;
   const timeline = timelines.of(lost.vmid);
@@ -152,14 +175,17 @@ async function readOtherGuests(
   const hasRecoveredLookalike = earlier.some((row) => wasRecoveredBeside(row, lost));
   return (vmid, atSeconds) => {
     if (vmid !== lost.vmid)
-      return vmid === source?.vmid && isNewSince(periodAt(timelines.of(vmid), atSeconds), source.atSeconds);
+      return vmid === source?.vmid && isNewSince(periodAt(timelines.of(vmid), atSeconds), source.atSeconds)
+        ? 'other'
+        : 'own';
     const relation = relateGuests({ timeline, atSeconds, identity: null }, guest);
-    if (relation !== 'unproven') return relation === 'other';
+    if (relation !== 'unproven') return relation === 'other' ? 'other' : 'own';
+    if (atSeconds > guest.atSeconds) return 'unproven';
     // An earlier backup that may be its own is better than none, unless it may be a clone beside that backup's guest.
-    return (
-      atSeconds > guest.atSeconds ||
-      (hasRecoveredLookalike && hasUnnamedClone(timeline, atSeconds, guest.atSeconds))
-    );
+    const isCloneBeside =
+      hasUnnamedClone(timeline, atSeconds, guest.atSeconds) &&
+      (hasRecoveredLookalike || timelines.findDescendants(vmid, lost.kind, atSeconds).length > 0);
+    return isCloneBeside ? 'other' : 'own';
   };
 }
 
@@ -203,6 +229,7 @@ function gapFindings(
   context: PlanContext,
   { guest, alternatives }: GuestDraft,
   { listEntry, config }: InspectedBackup,
+  unproven: readonly ListedBackup[],
 ): CheckResult[] {
   const findings: CheckResult[] = [];
   const { volume } = listEntry;
@@ -211,10 +238,10 @@ function gapFindings(
   if (listEntry.verdict === 'doubtful')
     findings.push(warning('backup_doubtful', restoreMessages.backupDoubtful.finding({ volume }), 'backup'));
   const [newest = listEntry] = alternatives;
-  if (byNewest(newest, listEntry) < 0)
-    findings.push(
-      warning('backup_not_newest', messages.notNewest.finding({ volume: newest.volume }), 'backup'),
-    );
+  if (byNewest(newest, listEntry) < 0) {
+    const message = unproven.includes(newest) ? messages.newerUnproven : messages.notNewest;
+    findings.push(warning('backup_not_newest', message.finding({ volume: newest.volume }), 'backup'));
+  }
   const knownMs = Math.max(...guest.copies.map(({ usableMs }) => usableMs ?? 0));
   if (knownMs > (newest.taken_at ?? 0) * 1000 && !isKnownAt(guest, newest, knownMs))
     findings.push(

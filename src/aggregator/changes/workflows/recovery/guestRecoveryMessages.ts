@@ -91,6 +91,11 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
   backupUnknown: '{target} does not list {volume} as a backup of this guest. Choose another one.',
   backupUnreadable: 'The backups of this guest could not be read. {error}',
   notNewest: losesData('Backup', 'A newer backup is not used', 'The newer backup {volume} is not used.'),
+  newerUnproven: losesData(
+    'Backup',
+    'A newer backup may be its own',
+    'The newer backup {volume} is not used, because it may be of a later guest with the same VMID and address. Choose it if you had copied this guest back by hand.',
+  ),
   newerElsewhere: losesData(
     'Backup',
     'A newer backup is not on the target',

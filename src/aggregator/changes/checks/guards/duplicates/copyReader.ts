@@ -8,6 +8,8 @@ import {
   compareIdentities,
   type GuestIdentity,
   haveSameIds,
+  isSameIdentity,
+  shareMac,
   toGuestIdentity,
 } from '../../../../../pve/guestIdentity.ts';
 import {
@@ -152,9 +154,14 @@ export class CopyReader {
       probe.guestConfig(node, kind, vmid),
       probe.guestStatus(node, kind, vmid),
     ]);
-    const match = compareIdentities(identity, toGuestIdentity(config));
+    const current = toGuestIdentity(config);
+    const match = compareIdentities(identity, current);
+    // A new VM has its own UUID, even if it is given the old MAC address or name.
+    const hasAddress = haveSameIds(identity, current) || shareMac(identity, current);
+    const hasNamesake = identity.name !== null && identity.name === config.name;
+    const isUnrelated = match === 'different' && !hasAddress && !hasNamesake;
     // A failed restore leaves an empty VM, which contradicts no identity.
-    if (match === 'different' || config.disks.length + config.nics.length === 0) return { state: 'gone' };
+    if (isUnrelated || config.disks.length + config.nics.length === 0) return { state: 'gone' };
     const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
     const tasks = sinceSeconds === undefined && lost === undefined ? null : await readTaskHistory(probe);
     const period = tasks?.currentPeriodOf(vmid);
@@ -166,15 +173,16 @@ export class CopyReader {
       period !== undefined &&
       ((sinceSeconds !== undefined && isNewSince(period, sinceSeconds)) ||
         (lostPeriod != null && areOfOtherGuests(period, lostPeriod)));
-    const isUnproven = period?.line.start === 'appeared' && match !== 'similar';
+    const isUnproven = period?.line.start === 'appeared' && isSameIdentity(identity, current);
     if (isAnother && !(isUnproven && acceptsUnproven))
-      return haveSameIds(identity, toGuestIdentity(config))
+      return hasAddress
         ? {
             state: 'gone',
             isUnproven,
             replacement: status === 'stopped' && !willStart ? 'stopped' : 'running',
           }
-        : { state: 'gone', isUnproven, hasNamesake: identity.name !== null && identity.name === config.name };
+        : { state: 'gone', isUnproven, hasNamesake };
+    if (match === 'different') return { state: 'gone' };
     const idleState = willStart ? 'haStarts' : 'stopped';
     return {
       state: status === 'stopped' ? idleState : 'running',
