@@ -267,9 +267,8 @@ describe('lost guests', function () {
   });
 
   for (const [what, name, keepsMac, start] of [
-    ['name', undefined, false, false],
     ['MAC address', 'other', true, false],
-    ['VMID only', 'other', false, true],
+    ['name but another address', undefined, false, true],
   ] as const)
     it(`${start ? 'start' : 'stay off'} beside a new VM with their ${what}`, async () => {
       await open();

@@ -156,10 +156,9 @@ export class CopyReader {
     ]);
     const current = toGuestIdentity(config);
     const match = compareIdentities(identity, current);
-    // A new VM has its own UUID, even if it is given the old MAC address or name.
+    // A new VM has its own UUID, even if it is given the old MAC address.
     const hasAddress = haveSameIds(identity, current) || shareMac(identity, current);
-    const hasNamesake = identity.name !== null && identity.name === config.name;
-    const isUnrelated = match === 'different' && !hasAddress && !hasNamesake;
+    const isUnrelated = match === 'different' && !hasAddress;
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (isUnrelated || config.disks.length + config.nics.length === 0) return { state: 'gone' };
     const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
@@ -181,7 +180,7 @@ export class CopyReader {
             isUnproven,
             replacement: status === 'stopped' && !willStart ? 'stopped' : 'running',
           }
-        : { state: 'gone', isUnproven, hasNamesake };
+        : { state: 'gone', isUnproven, hasNamesake: identity.name !== null && identity.name === config.name };
     if (match === 'different') return { state: 'gone' };
     const idleState = willStart ? 'haStarts' : 'stopped';
     return {
