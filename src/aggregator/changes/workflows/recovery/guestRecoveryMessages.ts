@@ -93,8 +93,8 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
   notNewest: losesData('Backup', 'A newer backup is not used', 'The newer backup {volume} is not used.'),
   newerUnproven: losesData(
     'Backup',
-    'A newer backup may be its own',
-    'The newer backup {volume} is not used, because it may be of a later guest with the same VMID and address. Choose it if you had copied this guest back by hand.',
+    'A newer backup may belong to the guest',
+    'The newer backup {volume} is not used, because it may belong to a later guest with the same VMID and address. Choose it if you copied this guest back by hand.',
   ),
   newerElsewhere: losesData(
     'Backup',
