@@ -134,8 +134,16 @@ export class PveClient implements PveEndpoint {
     return this.#http.endpoint;
   }
 
-  get(path: string, timeoutMs?: number, scan?: ResponseScanner): Promise<unknown> {
-    return this.#call('GET', path, { timeoutMs, scan });
+  async get(path: string, timeoutMs = this.#options.timeoutMs, scan?: ResponseScanner): Promise<unknown> {
+    const { clock } = this.#options;
+    const deadlineMs = clock.monotonicMs() + timeoutMs;
+    try {
+      return await this.#call('GET', path, { timeoutMs, scan });
+    } catch (error) {
+      const remainingMs = Math.ceil(deadlineMs - clock.monotonicMs());
+      if (!wasDroppedBehindProxy(error) || remainingMs <= 0) throw error;
+      return this.#call('GET', path, { timeoutMs: remainingMs, scan });
+    }
   }
 
   write(method: 'POST' | 'PUT', path: string, params: PveParams): Promise<unknown> {
@@ -321,6 +329,18 @@ export class PveClient implements PveEndpoint {
       throw new HttpFailure('unexpectedShape', this.endpoint, pveMessages.dataMissing());
     return body.data;
   }
+}
+
+/**
+ * Returns whether the daemon or node to which pveproxy forwarded a call closed that connection. This happens now and then
+ * on a healthy cluster. pveproxy reports a timeout with the same codes, and a second call would only add to that load.
+ */
+function wasDroppedBehindProxy(error: unknown): boolean {
+  return (
+    error instanceof HttpFailure &&
+    (error.httpStatus === 596 || error.httpStatus === 597) &&
+    /broken pipe|connection reset|unexpected end-of-file/i.test(error.message)
+  );
 }
 
 function failureCode(reply: RawReply): HttpFailureCode {

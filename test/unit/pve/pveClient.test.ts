@@ -72,3 +72,75 @@ describe('a failed Proxmox call', () => {
     });
   });
 });
+
+describe('a call that pveproxy could not forward', () => {
+  const clock = new FakeClock();
+  let server: http.Server;
+  let client: PveClient;
+  let failures: (readonly [status: number, reason: string, durationMs?: number])[] = [];
+  let requests = 0;
+  before(async () => {
+    server = http.createServer(async (_request, response) => {
+      requests += 1;
+      const [status, reason, durationMs = 0] = failures.shift() ?? [200, 'OK'];
+      await clock.advance(durationMs);
+      response.writeHead(status, reason).end(status === 200 ? '{"data":"read"}' : '');
+    });
+    await new Promise<void>((resolve) => {
+      server.listen(0, '127.0.0.1', resolve);
+    });
+    client = new PveClient({
+      origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+      trust: { mode: 'verified' },
+      credential: { kind: 'token', token: 'test@pve!x=00000000-0000-0000-0000-000000000000' },
+      clock,
+      timeoutMs: 30_000,
+    });
+  });
+  beforeEach(() => {
+    requests = 0;
+  });
+  after(() => {
+    client.dispose();
+    server.close();
+    server.closeAllConnections();
+  });
+
+  for (const [status, reason] of [
+    [596, 'Broken pipe'],
+    [596, 'Connection reset by peer'],
+    [596, 'Unexpected end-of-file'],
+    [597, 'Broken pipe'],
+  ] as const)
+    it(`is repeated if it is a read that ended with ${status} ${reason}`, async () => {
+      failures = [[status, reason]];
+      assert.equal(await client.get('/cluster/status'), 'read');
+    });
+
+  it('is repeated only once', async () => {
+    failures = [
+      [596, 'Broken pipe'],
+      [596, 'Broken pipe'],
+    ];
+    await assert.rejects(client.get('/cluster/status'), { code: 'nodeUnreachable' });
+    assert.equal(requests, 2);
+  });
+
+  it('is not repeated if it is a write, which may have taken effect', async () => {
+    failures = [[596, 'Broken pipe']];
+    await assert.rejects(client.write('POST', '/nodes/a/qemu/100/status/stop', {}), { httpStatus: 596 });
+    assert.equal(requests, 1);
+  });
+
+  it('is not repeated if the node is off or slow, or if no time is left', async () => {
+    for (const failure of [
+      [595, 'No route to host'],
+      [596, 'Connection timed out'],
+      [596, 'Broken pipe', 30_000],
+    ] as const) {
+      failures = [failure];
+      await assert.rejects(client.get('/nodes/a/status'), { httpStatus: failure[0] });
+    }
+    assert.equal(requests, 3);
+  });
+});
