@@ -65,13 +65,16 @@ export const testRuns = {
       'test/browser/forms.test.ts',
       'test/browser/otherBrowsers.test.ts',
       'test/browser/pages.test.ts',
-      // Their rules are tested by the alarm scenarios, the flows and the `host` suite.
+      // Their rules are tested by the alarm scenarios, the flows, and the `host` and `browser` suites.
       'test/e2e/createGuest.test.ts',
+      'test/e2e/dailyWork.test.ts',
       'test/e2e/demo.test.ts',
       'test/e2e/incidents.test.ts',
       'test/e2e/operate.test.ts',
       'test/e2e/reconnect.test.ts',
+      'test/e2e/sharedAggregator.test.ts',
       'test/e2e/signIn.test.ts',
+      'test/e2e/upload.test.ts',
       // Installations, and the manual's examples
       'test/e2e/startBrowser.test.ts',
       'test/released/globalGitInstall.slow.test.ts',

@@ -6,6 +6,7 @@ import {
   roundMs,
 } from '../../../support/alarmLifecycle/detectionTimes.ts';
 import { scenarioTable } from '../../../support/alarmLifecycle/scenarioTable.ts';
+import { sampleOf } from '../../../support/testRun.ts';
 
 /** The times of an aggregator that evaluated every rule in every round. `PROXBOX_TEST_RECORD=1` replaces those of the tests that run. */
 const file = new URL('./detectionTimes.json', import.meta.url);
@@ -37,7 +38,7 @@ function withEarlierRecovery(times: DetectionTimes, leadSeconds: number): Detect
 }
 
 describe('an aggregator that nobody asks', () => {
-  for (const [kind, scenario] of scenarios)
+  for (const [kind, scenario] of sampleOf(scenarios, 4))
     it(`reports ${kind} and its end at most half a round later than recorded`, async () => {
       if (isRecording) {
         recorded[kind] = await measureDetection(kind, scenario);

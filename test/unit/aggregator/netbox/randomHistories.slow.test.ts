@@ -3,6 +3,7 @@ import { createRandom } from '../../../../src/simulator/world/random.ts';
 import { inProcessNetBox } from '../../../support/netbox/inProcessNetBox.ts';
 import { type NetBoxUnderTest, realNetBox, useRealNetBox } from '../../../support/netbox/netboxUnderTest.ts';
 import { RandomHistory } from '../../../support/netbox/randomHistory.ts';
+import { sampleOf } from '../../../support/testRun.ts';
 
 const real = realNetBox();
 const targets: [string, number, () => NetBoxUnderTest][] = [['the stand-in', 200, inProcessNetBox]];
@@ -10,10 +11,14 @@ if (real !== null) targets.push(['a real NetBox', 10, () => useRealNetBox(real)]
 
 for (const [target, count, open] of targets)
   describe(`random histories of manual edits, Proxmox changes and syncs on ${target}`, () => {
-    it(`lose no manual value, create no duplicate and need no second run (${count} seeds)`, async function () {
+    const seeds = sampleOf(
+      Array.from({ length: count }, (_, index) => index + 1),
+      4,
+    );
+    it(`lose no manual value, create no duplicate and need no second run (${seeds.length} seeds)`, async function () {
       this.timeout(count === 10 ? 3_600_000 : 600_000);
       const totals = { syncs: 0, manualValues: 0, possibleMatches: 0, deletions: 0 };
-      for (let seed = 1; seed <= count; seed += 1) {
+      for (const seed of seeds) {
         const netbox = open();
         await netbox.empty();
         const history = new RandomHistory(netbox, createRandom(seed).next);

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
+import { sampleOf } from '../../../../support/testRun.ts';
 import { newTally, walk } from '../../../../support/vmidSequences/walk.ts';
 import { variants } from '../../../../support/vmidSequences/world.ts';
 
-describe('every sequence of up to five events under one VMID', function () {
+describe('every sequence of events under one VMID', function () {
   this.timeout(300_000);
-  for (const variant of variants)
-    it(`neither counts nor frees another guest's backup for ${JSON.stringify(variant)}`, async () => {
+  const longerVariants = sampleOf(variants, variants.length);
+  for (const variant of variants) {
+    const length = longerVariants.includes(variant) ? 5 : 4;
+    it(`neither counts nor frees another guest's backup in ${length} events for ${JSON.stringify(variant)}`, async () => {
       const tally = newTally();
-      await walk(variant, 5, tally);
+      await walk(variant, length, tally);
       if (process.env.PROXBOX_TEST_VERBOSE) console.table(tally.counts);
       assert.deepEqual(tally.examples.wrong, []);
       // A model that doubts everything would pass the first check too.
@@ -17,4 +20,5 @@ describe('every sequence of up to five events under one VMID', function () {
       }
       assert.ok(tally.counts.watches.undecidable < 10, JSON.stringify(tally.counts.watches));
     });
+  }
 });
