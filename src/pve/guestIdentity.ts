@@ -36,12 +36,7 @@ export function compareIdentities(
   const withOtherIds = hasSameName ? 'similar' : 'different';
   if (a.uuid !== null && b.uuid !== null) return a.uuid === b.uuid ? 'same' : withOtherIds;
   if (a.macs.length === 0 || b.macs.length === 0) return hasSameName ? 'plausible' : 'different';
-  return shareMac(a, b) ? 'plausible' : withOtherIds;
-}
-
-/** Whether two guests have a MAC address in common, whether or not they are the same guest. */
-export function shareMac(a: GuestIdentity, b: GuestIdentity): boolean {
-  return a.macs.some((mac) => b.macs.includes(mac));
+  return a.macs.some((mac) => b.macs.includes(mac)) ? 'plausible' : withOtherIds;
 }
 
 /** Returns the generated IDs by which a guest is recognized, in lowercase. */
@@ -57,5 +52,5 @@ export function isSameIdentity(a: GuestIdentity, b: GuestIdentity): boolean {
 /** Like {@link isSameIdentity}, but a name is not enough. Two guests can have one name, or Proxmox's placeholder. */
 export function haveSameIds(a: GuestIdentity, b: GuestIdentity): boolean {
   const match = compareIdentities(a, b);
-  return match === 'same' || (match === 'plausible' && shareMac(a, b));
+  return match === 'same' || (match === 'plausible' && a.macs.some((mac) => b.macs.includes(mac)));
 }

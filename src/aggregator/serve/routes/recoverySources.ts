@@ -90,6 +90,8 @@ export function createRecoverySources({
         record.freshness.error === null && records?.nodes.find(({ name }) => name === node)?.online === true;
       return jobs.flatMap((job) => (job.vmid === vmid ? { job, isOnline: isOnline(job.target) } : []));
     },
+    offlineSinceMs: (cluster, node) =>
+      collector.records(cluster)?.nodes.find(({ name }) => name === node)?.offlineSinceMs ?? null,
     downVmids(cluster, node) {
       const entry = alarms.entries().find(({ record }) => record.key === cluster);
       if (entry === undefined) return [];

@@ -45,7 +45,7 @@ export async function checkCopies(
     kind,
     identity,
     hasVanished: hasVanished(guest, choices),
-    seenAtSeconds: hasVanished(guest, choices) ? seenAtSecondsOf(draft) : undefined,
+    seenAtSeconds: hasVanished(guest, choices) ? seenAtSecondsOf(context, draft) : undefined,
   };
   const rows = context.earlier.filter(
     (row) => isRecoveryOf(row, guest, backup) && !wasRecoveredBeside(row, guest),
@@ -122,19 +122,18 @@ function restoredCopyOf(row: RecoveredGuest): CopyAddress {
 
 /** On the lost guest's own cluster, the timelines tell its copy from that of a clone with the same IDs. */
 function withLostGuest(address: CopyAddress, { choices }: PlanContext, { guest }: GuestDraft): CopyAddress {
-  const isKnown = address.cluster === choices.source && guest.listed === undefined && guest.lastSeenMs > 0;
+  const isKnown = address.cluster === choices.source && guest.lastSeenMs > 0;
   return isKnown ? { ...address, lost: guest } : address;
 }
 
-/** Without records, only its backup shows when a guest existed. */
-function seenAtSecondsOf({
-  guest,
-  backup,
-}: {
-  guest: GuestDraft['guest'];
-  backup?: GuestDraft['backup'];
-}): number | undefined {
-  return guest.lastSeenMs / 1000 || (backup?.listEntry.taken_at ?? undefined);
+/** A cluster goes on listing the guests of an offline node. Without records, only its backup shows when a guest existed. */
+function seenAtSecondsOf(
+  { choices, sources }: PlanContext,
+  { guest, backup }: GuestDraft,
+): number | undefined {
+  const offlineMs = guest.listed === undefined ? null : sources.offlineSinceMs(choices.source, guest.node);
+  const seenMs = Math.min(guest.lastSeenMs, offlineMs ?? guest.lastSeenMs);
+  return seenMs / 1000 || (backup?.listEntry.taken_at ?? undefined);
 }
 
 /** Keeps a guest off if a new guest has its MAC address. The caller may not be allowed to view another cluster. */
@@ -177,10 +176,12 @@ export function warnOfOriginals(drafts: readonly GuestDraft[]): void {
 
 /** Returns the guests that may have been restored by other means. */
 function findLookalikes(
-  { facts, choices }: PlanContext,
-  { guest, backup }: GuestDraft,
+  context: PlanContext,
+  draft: GuestDraft,
   fleetByMac: ReadonlyMap<string | null, readonly SavedGuest[]>,
 ): CopyAddress[] {
+  const { facts, choices } = context;
+  const { guest, backup } = draft;
   const identity = backup === undefined ? identityOf(guest) : savedIdentityOf(backup);
   if (identity.name === null && identity.macs.length === 0) return [];
   const onTarget = [...facts.guests.values()]
@@ -192,7 +193,7 @@ function findLookalikes(
       vmid,
       kind: guest.kind,
       identity,
-      seenAtSeconds: seenAtSecondsOf({ guest, backup }),
+      seenAtSeconds: seenAtSecondsOf(context, draft),
     }),
   );
 }

@@ -30,6 +30,8 @@ export interface RecoverySources {
   errorOf(cluster: string): FleetError | null;
   /** Lists the replication jobs of a guest, with whether their target is known to be online; `null` if unknown. */
   replicas(guest: GuestCoverage): { readonly job: ReplicationJob; readonly isOnline: boolean }[] | null;
+  /** Returns since when a node is known to be offline, or `null`. */
+  offlineSinceMs(cluster: string, node: string | null): number | null;
   /** Returns the guests that ran on an offline node and are still down, wherever their configuration is now. */
   downVmids(cluster: string, node: string): number[];
   /** Compares a backup with the other ways to get back a guest of a lost node. */

@@ -8,8 +8,6 @@ import {
   compareIdentities,
   type GuestIdentity,
   haveSameIds,
-  isSameIdentity,
-  shareMac,
   toGuestIdentity,
 } from '../../../../../pve/guestIdentity.ts';
 import {
@@ -117,20 +115,14 @@ export class CopyReader {
       return (await orNull(probe.isVmidFree(address.vmid)))
         ? { state: 'gone' }
         : { state: 'unknown', isUnread: true };
-    if (guest.kind !== address.kind) return { state: 'gone' };
-    return (
-      (await orNull(this.#readListed(probe, guest, address))) ?? {
-        state: guest.status === 'running' ? 'running' : 'unknown',
-        isUnread: true,
-      }
-    );
+    const copy = await orNull(this.#readListed(probe, guest, address));
+    // A guest of the other type is no copy, but it can have taken the MAC address.
+    if (guest.kind !== address.kind) return copy?.replacement === undefined ? { state: 'gone' } : copy;
+    return copy ?? { state: guest.status === 'running' ? 'running' : 'unknown', isUnread: true };
   }
 
-  async #readListed(
-    probe: ClusterProbe,
-    guest: GuestFacts,
-    { cluster, identity, hasVanished, seenAtSeconds, lost, acceptsUnproven }: CopyAddress,
-  ): Promise<CopyState> {
+  async #readListed(probe: ClusterProbe, guest: GuestFacts, address: CopyAddress): Promise<CopyState> {
+    const { cluster, identity, hasVanished, seenAtSeconds, lost, acceptsUnproven } = address;
     const facts = await probe.facts();
     const { vmid, kind } = guest;
     const node = guest.node ?? '';
@@ -155,10 +147,12 @@ export class CopyReader {
       probe.guestStatus(node, kind, vmid),
     ]);
     const current = toGuestIdentity(config);
-    const match = compareIdentities(identity, current);
+    const match = kind === address.kind ? compareIdentities(identity, current) : 'different';
     // A new VM has its own UUID, even if it is given the old MAC address.
-    const hasAddress = haveSameIds(identity, current) || shareMac(identity, current);
-    const isUnrelated = match === 'different' && !hasAddress;
+    const usesAddress = config.nics.some(
+      ({ mac, isConnected }) => isConnected && identity.macs.includes(mac ?? ''),
+    );
+    const isUnrelated = match === 'different' && !usesAddress;
     // A failed restore leaves an empty VM, which contradicts no identity.
     if (isUnrelated || config.disks.length + config.nics.length === 0) return { state: 'gone' };
     const sinceSeconds = match === 'similar' ? (hasVanished ? 0 : undefined) : seenAtSeconds;
@@ -168,11 +162,12 @@ export class CopyReader {
       lost &&
       tasks &&
       periodAt(tasks.timelines.of(lost.vmid), toNodeSeconds(tasks.timelines.ledger, lost.lastSeenMs));
+    const isNew = period !== undefined && sinceSeconds !== undefined && isNewSince(period, sinceSeconds);
     const isAnother =
-      period !== undefined &&
-      ((sinceSeconds !== undefined && isNewSince(period, sinceSeconds)) ||
-        (lostPeriod != null && areOfOtherGuests(period, lostPeriod)));
-    const isUnproven = period?.line.start === 'appeared' && isSameIdentity(identity, current);
+      isNew || (period !== undefined && lostPeriod != null && areOfOtherGuests(period, lostPeriod));
+    const isUnproven = period?.line.start === 'appeared' && (match === 'same' || match === 'plausible');
+    // Guests that had one address before the loss were set up that way.
+    const hasAddress = (match !== 'different' && haveSameIds(identity, current)) || (isNew && usesAddress);
     if (isAnother && !(isUnproven && acceptsUnproven))
       return hasAddress
         ? {
