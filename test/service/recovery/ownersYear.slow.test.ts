@@ -24,7 +24,8 @@ describe('a year of an owner who follows all advice', function () {
     });
 
   // After a second reinstallation, clones take the VMIDs of recovered copies.
-  for (const seed of [9022, 9040])
+  // In 78023, the successors of recovered guests are recovered too, and then return.
+  for (const seed of [9022, 9040, 78023])
     it(`breaks none of the kept rules among clones (seed ${seed})`, async () => {
       const { story } = await liveYear(seed);
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

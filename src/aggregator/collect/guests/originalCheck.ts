@@ -30,6 +30,7 @@ export class OriginalCheck implements BackgroundCheck {
   readonly #options: CheckOptions;
   readonly #fleet: FleetIdentities;
   readonly #recovered: KeyedPoller<readonly RecoveredGuest[]>;
+  /** By recovery, because a guest that is harmless for one can become the original of the next. */
   readonly #settings: KeyedPoller<Settings>;
   readonly #suspects = new Map<string, readonly [Guest, RecoveredGuest]>();
 
@@ -44,7 +45,8 @@ export class OriginalCheck implements BackgroundCheck {
     });
     this.#settings = new KeyedPoller({
       ...polling,
-      intervalMs: (_settings, key) => (this.vmids.includes(Number(key)) ? intervalMs : retiredIntervalMs),
+      intervalMs: (_settings, key) =>
+        this.vmids.includes(this.#suspects.get(key)?.[0].vmid ?? 0) ? intervalMs : retiredIntervalMs,
       read: (key) => this.#read(key),
     });
   }
@@ -61,10 +63,12 @@ export class OriginalCheck implements BackgroundCheck {
     );
     if (replaced.length !== this.replaced.size || replaced.some(({ vmid }) => !this.replaced.has(vmid)))
       this.replaced = new Set(replaced.map(({ vmid }) => vmid));
-    this.stayingOff = [...this.replaced].filter((vmid) => {
-      const settings = this.#settings.value(String(vmid));
-      return settings === null ? this.stayingOff.includes(vmid) : settings === 'staysOff';
-    });
+    this.stayingOff = replaced
+      .filter((original) => {
+        const settings = this.#settings.value(copyKeyOf(original));
+        return settings === null ? this.stayingOff.includes(original.vmid) : settings === 'staysOff';
+      })
+      .map(({ vmid }) => vmid);
     const returned = replaced
       .filter((original) => !this.idleCopies.has(copyKeyOf(original)))
       .filter((original) => this.#isActive(original, records) ?? this.vmids.includes(original.vmid));
@@ -106,23 +110,23 @@ export class OriginalCheck implements BackgroundCheck {
       const isOriginal =
         guest?.kind === original.kind &&
         original.hasVanished !== true &&
-        this.#settings.value(String(vmid)) !== 'harmless' &&
+        this.#settings.value(copyKeyOf(original)) !== 'harmless' &&
         !this.#fleet.isOtherGuest(own, original.originalIdentity);
       return isOriginal && this.#fleet.isRunning(copy) === true ? true : null;
     }
     if (guest?.kind !== original.kind) return false;
-    this.#suspects.set(String(vmid), [guest, original]);
-    const settings = this.#settings.value(String(vmid));
+    this.#suspects.set(copyKeyOf(original), [guest, original]);
+    const settings = this.#settings.value(copyKeyOf(original));
     return settings && settings !== 'harmless';
   }
 
   /** Whether an original runs or will start; `null` if that is not known. */
-  #isActive({ vmid }: RecoveredGuest, { resources }: CheckInput['records']): boolean | null {
-    const [guest] = this.#suspects.get(String(vmid)) ?? [];
-    const settings = this.#settings.value(String(vmid));
+  #isActive(original: RecoveredGuest, { resources }: CheckInput['records']): boolean | null {
+    const [guest] = this.#suspects.get(copyKeyOf(original)) ?? [];
+    const settings = this.#settings.value(copyKeyOf(original));
     if (guest === undefined || settings === null) return null;
     if (guest.status === 'running' || settings === 'startsAtBoot') return true;
-    if (resources.some((row) => row.vmid === vmid && row.requestState === 'started')) return true;
+    if (resources.some((row) => row.vmid === original.vmid && row.requestState === 'started')) return true;
     return guest.haManaged === 'unknown' ? null : false;
   }
 
