@@ -61,10 +61,11 @@ export const testRuns = {
     suites: suitesExcept(['pve', 'smoke', 'oldest', 'netbox']),
     slowFiles: 'all',
     omittedFiles: [
-      // Layout, accessibility and other engines
+      // Layout, labels, accessibility and other engines
       'test/browser/forms.test.ts',
       'test/browser/otherBrowsers.test.ts',
       'test/browser/pages.test.ts',
+      'test/service/operations/ellipsisCommands.slow.test.ts',
       // Their rules are tested by the alarm scenarios, the flows, and the `host` and `browser` suites.
       'test/e2e/createGuest.test.ts',
       'test/e2e/dailyWork.test.ts',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Outcome } from '../../../src/contract/intent/outcome.ts';
 import type { TaskFault } from '../../../src/simulator/faults/taskFault.ts';
+import { sampleOf } from '../../support/testRun.ts';
 import { eventually } from '../harness.ts';
 import { enableWrites, type IntentService, startIntentService } from '../intentHarness.ts';
 import {
@@ -101,7 +102,7 @@ describe('the result of every guest change sent to Proxmox', () => {
   for (const [
     result,
     { fault, isFor = () => true, outcome, isUnknown = false, taskTimeoutMs = 120_000 },
-  ] of Object.entries(results))
+  ] of sampleOf(Object.entries(results), 2))
     it(`is reported correctly when the call ${result}`, async () => {
       service = await startIntentService({ taskPollMs: 50, taskTimeoutMs, callDeadlineMs: 60_000 });
       await enableWrites(service);

@@ -17,7 +17,7 @@ describe('a year of an owner who follows all advice', function () {
   const seedsWithLosses = [11, 13, 21, 46, 107, 115, 146, 182];
   // In these, a remedy would change nothing, or a plan would give the wrong reason.
   const otherSeeds = [126, 145, 164, 7078, 7091, 7120, 7198];
-  for (const seed of [...seedsWithLosses, ...sampleOf(otherSeeds, 4)])
+  for (const seed of [...sampleOf(seedsWithLosses, 3), ...sampleOf(otherSeeds, 4)])
     it(`breaks none of the kept rules (seed ${seed})`, async () => {
       const { story } = await liveYear(seed, { omitsClones: true });
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
@@ -25,7 +25,7 @@ describe('a year of an owner who follows all advice', function () {
 
   // After a second reinstallation, clones take the VMIDs of recovered copies.
   // In 78023, the successors of recovered guests are recovered too, and then return.
-  for (const seed of [9022, 9040, 78023])
+  for (const seed of sampleOf([9022, 9040, 78023], 3))
     it(`breaks none of the kept rules among clones (seed ${seed})`, async () => {
       const { story } = await liveYear(seed);
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

@@ -4,6 +4,7 @@ import { type Clock, systemClock } from '../../../src/base/clock.ts';
 import { testCopyTag } from '../../../src/contract/model/guests/testCopy.ts';
 import { removeGuest } from '../../../src/simulator/world/guestLifecycle.ts';
 import { putBackup, putGuest } from '../../support/putGuest.ts';
+import { sampleOf } from '../../support/testRun.ts';
 import { actorNamed } from '../../unit/aggregator/changes/fakeCluster.ts';
 import { KillSwitch, startProcess } from '../../unit/aggregator/changes/killableProcess.ts';
 import { MemoryJournal, MemoryStore } from '../../unit/aggregator/changes/memoryStore.ts';
@@ -39,7 +40,7 @@ describe('an aggregator that is killed during a test restore', function () {
   });
   afterEach(() => service.stop());
 
-  for (const type of ['qemu', 'lxc'] as const)
+  for (const type of sampleOf(['qemu', 'lxc'] as const, 2))
     it(`never touches the original ${type} guest or starts a connected copy, before or after any write`, async () => {
       const world = worldOf(service, 'lab');
       const cluster = service.opened[0]?.changes?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail();

@@ -2,18 +2,19 @@ import assert from 'node:assert/strict';
 import { runRandomFaults } from '../../../support/alarmSimulation/randomFaults.ts';
 import { runRoutineWork } from '../../../support/alarmSimulation/routineWork.ts';
 import { WatchedCluster } from '../../../support/alarmSimulation/watchedCluster.ts';
+import { sampleOf } from '../../../support/testRun.ts';
 
 // These tests use a fake clock, so the limit only has to cover their CPU time on a slow machine.
 const timeoutMs = 180_000;
 
 describe('a random sequence of faults', () => {
   // Each of these seeds has found a false green. The benchmark runs many more.
-  for (const seed of [4, 16, 21, 35, 38, 55, 84, 87, 96])
+  for (const seed of sampleOf([4, 16, 21, 35, 38, 55, 84, 87, 96], 3))
     it(`leaves no guest down without an alarm, and no alarm after the repair (seed ${seed})`, async () => {
       assert.equal(await runRandomFaults(seed), null);
     }).timeout(timeoutMs);
 
-  for (const seed of [101, 102, 103])
+  for (const seed of sampleOf([101, 102, 103], 3))
     it(`is reported correctly on a cluster with a past (seed ${seed})`, async () => {
       assert.equal(await runRandomFaults(seed, { hasPast: true }), null);
     }).timeout(timeoutMs);

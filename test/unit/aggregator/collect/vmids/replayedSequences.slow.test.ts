@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { createRandom } from '../../../../../src/simulator/world/random.ts';
-import { rotation } from '../../../../support/testRun.ts';
+import { rotation, sampleOf } from '../../../../support/testRun.ts';
 import { type ReplayMode, replay } from '../../../../support/vmidSequences/replay.ts';
 import { isUndecidable } from '../../../../support/vmidSequences/walk.ts';
 import { type EventName, sequenceAt, variants } from '../../../../support/vmidSequences/world.ts';
@@ -16,7 +16,7 @@ describe('sequences of events under one VMID, with a whole aggregator', function
     ['reinstall', 'cloneLookalike'],
     ['delete', 'cloneLookalike'],
   ];
-  for (const variant of variants.slice(0, 3))
+  for (const variant of sampleOf(variants.slice(0, 3), 3))
     for (const mode of ['watches', 'misses', 'newStore'] as const)
       for (const names of clones)
         it(`counts no backup for the clone in ${names} (${Object.values(variant)}, ${mode})`, async () => {
@@ -56,7 +56,7 @@ describe('sequences of events under one VMID, with a whole aggregator', function
   const random = createRandom(rotation ?? 0);
   for (const variant of variants)
     for (const mode of modes)
-      for (const length of rotation === null ? [2, 3, 4, 4, 5, 5, 5, 5] : [4, 5]) {
+      for (const length of rotation === null ? [2, 3, 4, 4, 5, 5, 5, 5] : sampleOf([4, 5], 2)) {
         const number = random.between(0, 2 ** 30);
         it(`follows sequence ${number} of ${length} events (${Object.values(variant)}, ${mode})`, async () => {
           let names = sequenceAt(variant, number, length);
