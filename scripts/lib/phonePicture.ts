@@ -1,7 +1,10 @@
+import { build } from '../../esbuild.mjs';
 import { devices, startSite } from '../../test/browser/consoleHarness.ts';
 
 /** Returns a picture of three pages of the browser console on a phone, during an outage. */
 export async function phonePicture(): Promise<Buffer> {
+  // The aggregator serves the console from `dist`, which a fresh clone lacks.
+  await build();
   // In real time, all three pages show the same stage of the failover.
   const site = await startSite([], 1);
   try {
