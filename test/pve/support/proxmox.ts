@@ -23,6 +23,9 @@ export interface ProxmoxOptions {
 
 const callTimeoutMs = 60_000;
 
+/** To report one VM's status, Proxmox checks all running VMs of the node, and fails if one migrates away meanwhile. */
+const migrationRace = /unable to find configuration file for VM/;
+
 /** A minimal Proxmox client. It shares no code with the product, so that a fault there cannot hide in the checks. */
 export class Proxmox {
   readonly #options: ProxmoxOptions;
@@ -36,7 +39,7 @@ export class Proxmox {
   get<T>(path: string, params: Params = {}): Promise<T> {
     return this.#call<T>('GET', path, params).catch((error: unknown) => {
       // A reused connection may have been closed meanwhile.
-      if (error instanceof ProxmoxError) throw error;
+      if (error instanceof ProxmoxError && !migrationRace.test(error.message)) throw error;
       return this.#call<T>('GET', path, params);
     });
   }
