@@ -65,7 +65,6 @@ export const testRuns = {
       'test/browser/forms.test.ts',
       'test/browser/otherBrowsers.test.ts',
       'test/browser/pages.test.ts',
-      'test/service/operations/ellipsisCommands.slow.test.ts',
       // Their rules are tested by the alarm scenarios, the flows, and the `host` and `browser` suites.
       'test/e2e/createGuest.test.ts',
       'test/e2e/dailyWork.test.ts',
