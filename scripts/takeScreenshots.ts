@@ -16,6 +16,7 @@ import { requestPageMessages } from '../src/ui/approvals/requestPageMessages.ts'
 import { destroyRequestMessages } from '../src/ui/changes/destroyRequestMessages.ts';
 import { clusterPageMessages } from '../src/ui/cluster/clusterPageMessages.ts';
 import { demoTourMessages } from '../src/ui/demo/demoTourMessages.ts';
+import { formMessages } from '../src/ui/forms/formMessages.ts';
 import { guestTableMessages } from '../src/ui/guestTable/guestTableMessages.ts';
 import { overviewMessages } from '../src/ui/overview/overviewMessages.ts';
 import { predictionPageMessages } from '../src/ui/prediction/predictionPageMessages.ts';
@@ -106,6 +107,7 @@ async function planRecoveryDrill(): Promise<void> {
   await form.getByLabel(recoveryViewMessages.lost(), { exact: true }).selectOption({ label: 'pve2' });
   await form.getByLabel(recoveryViewMessages.drill()).check();
   await waitForText(form, messagePattern(recoveryViewMessages.drillButton));
+  await form.getByText(formMessages.checking()).first().waitFor({ state: 'detached' });
 }
 
 /** Predicts the failure of a node, fixes its problem, and powers it off. The failover takes two minutes, like a real one. */
