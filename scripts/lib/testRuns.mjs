@@ -58,12 +58,15 @@ export const testRuns = {
   },
   // A new file is included by default. Omit one only if it guards no data, access, stored format or "OK" by itself.
   landing: {
-    suites: suitesExcept(['pve', 'smoke', 'oldest', 'netbox']),
+    suites: suitesExcept(['pve', 'pve-simulated', 'smoke', 'oldest', 'netbox']),
     slowFiles: 'all',
     omittedFiles: [
       // Layout, labels, accessibility and other engines
+      'test/browser/alarmRows.test.ts',
       'test/browser/forms.test.ts',
+      'test/browser/frame.test.ts',
       'test/browser/otherBrowsers.test.ts',
+      'test/browser/outage.test.ts',
       'test/browser/pages.test.ts',
       // Their rules are tested by the alarm scenarios, the flows, and the `host` and `browser` suites.
       'test/e2e/createGuest.test.ts',

@@ -72,7 +72,7 @@ describe('each option of the table', () => {
   const editableOptions = Object.values(guestOptions)
     .flat()
     .filter(({ applies, isRepetition }) => applies !== 'creation' && !isRepetition);
-  for (const option of sampleOf(editableOptions, 4)) {
+  for (const option of sampleOf(editableOptions, 8)) {
     const { kind, field } = option;
     // It cannot be set alone.
     if (field === 'viommu_bits') continue;
