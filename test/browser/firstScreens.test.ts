@@ -90,7 +90,7 @@ describe('the first screen', () => {
     }
   });
 
-  it('of thirty clusters starts with the one in trouble, also in the sidebar', async () => {
+  it('of thirty clusters starts with the one in trouble, also in the sidebar and the top bar', async () => {
     const clusterNames = Array.from({ length: 30 }, (_, index) => `site-${index + 1}`);
     const page = await open(
       generateClusterSpecs({ clusterNames, nodes: 3, guests: 3, ha: 0, releases: ['9.2'] }),
@@ -98,6 +98,7 @@ describe('the first screen', () => {
     await service.admin(`/nodes/${service.simulator.clusters[27]?.nodes[2]}/power`, { on: false }, 'site-28');
     await page.locator('#clusters tbody tr:first-child', { hasText: 'site-28' }).waitFor();
     await page.locator('.nav-heading + a', { hasText: 'site-28' }).waitFor();
+    await page.locator('.fleet-status', { hasText: 'site-28 2/3' }).waitFor();
     await assertUsable(page, 'thirty-clusters');
   });
 

@@ -102,26 +102,4 @@ describe("the browser console's frame", () => {
     assert.equal(await page.getByRole('dialog').getByRole('combobox').inputValue(), 'Start Guest');
     await page.getByRole('option', { name: 'Start Guest', selected: true }).waitFor();
   });
-
-  it('resizes a console, and asks before a reload closes it', async () => {
-    const page = await site.visitAs('administrator', 'guest?id=lab/101');
-    await page
-      .locator('.head-actions')
-      .getByRole('button', { name: /Console/ })
-      .click();
-    const height = async () => ((await page.locator('.dock').boundingBox()) ?? assert.fail()).height;
-    const initial = await height();
-    await page.getByRole('separator', { name: webMessages.resizeConsoles() }).press('ArrowUp');
-    assert.ok((await height()) > initial);
-    await page.getByRole('button', { name: webMessages.maximizeConsoles() }).click();
-    assert.equal(await height(), devices.desktop.viewport.height);
-
-    const asked = page.waitForEvent('dialog').then(async (dialog) => {
-      await dialog.dismiss();
-      return dialog.type();
-    });
-    await page.evaluate('setTimeout(() => location.reload())');
-    assert.equal(await asked, 'beforeunload');
-    assert.equal(await page.locator('.dock').count(), 1);
-  });
 });

@@ -263,6 +263,14 @@ describe('everyday hardware', () => {
       assert.equal(await reason({ filename: 'b.iso', url: redactUrls(url) }), 'url_not_stored');
     });
 
+    it("shows only the host of a link in the task's log", async () => {
+      await flows.run('node.downloadIso', node, 'nas', url, 'logged.iso', '', 'download');
+      const task = [...world().tasks.all].find(({ id }) => id === 'logged.iso') ?? assert.fail('no task');
+      const route = `/intent/clusters/lab/tasks/${encodeURIComponent(task.upid)}/log`;
+      const { text } = await service.request('mira', 'GET', route);
+      assert.deepEqual([text.includes('images.example'), text.includes('hunter22')], [true, false], text);
+    });
+
     it('downloads a template from the catalog', async () => {
       await flows.run('node.downloadTemplate', node, 'fedora', 'download');
       assert.ok(
