@@ -134,6 +134,8 @@ describe('daily work on one host', function () {
     await focusedTable.waitFor();
     await workbench.page.keyboard.press('m');
     await workbench.page.locator('.monaco-menu .action-label').first().waitFor();
+    // The editor checks a page's focus every 250 ms, and may not return it if the menu closes before the next check.
+    await frame.parentFrame()?.evaluate('new Promise((resolve) => setTimeout(resolve, 300))');
     await closeMenus(workbench.page);
     await focusedTable.waitFor();
   });
