@@ -2,11 +2,23 @@ import { formatDuration } from '../../src/base/format.ts';
 
 /** Records when each phase of a test run began and ended. Phases may overlap. */
 export class PhaseTimes {
-  readonly #startedAtMs = performance.now();
+  readonly #nowMs: () => number;
+  readonly #startedAtMs: number;
   readonly #phases = new Map<string, { readonly startMs: number; endMs: number }>();
 
+  constructor(nowMs: () => number = () => performance.now()) {
+    this.#nowMs = nowMs;
+    this.#startedAtMs = nowMs();
+  }
+
   get elapsedMs(): number {
-    return performance.now() - this.#startedAtMs;
+    return this.#nowMs() - this.#startedAtMs;
+  }
+
+  /** Returns the elapsed time, minus the duration of a phase. */
+  elapsedMsWithout(name: string): number {
+    const phase = this.#phases.get(name);
+    return this.elapsedMs - (phase === undefined ? 0 : phase.endMs - phase.startMs);
   }
 
   /** Runs a part of a phase. The phase lasts from the start of its first part to the end of its last. */
