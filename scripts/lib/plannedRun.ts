@@ -192,6 +192,7 @@ export class PlannedRun {
         `${file} is in the quick run, but took ${Math.round(ms / 1000)}s. Speed it up, or record its time in test/durations.json.`,
     );
     const { goalMinutes } = testRuns[run];
+    // This also excludes what ran during the setup, so a slowdown might show only in the second run of a clone.
     if (goalMinutes !== null && this.#phases.elapsedMsWithout('setup') > goalMinutes * 60_000)
       warnings.push(
         `The ${run} run should take at most ${goalMinutes} minutes on two idle cores, after setup.`,

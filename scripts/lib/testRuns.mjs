@@ -10,7 +10,7 @@ import { suiteComponents, suiteNames } from './suites.mjs';
  * @property {readonly string[]} omittedFiles
  * @property {readonly string[]} omittedComponents Components that only the omitted files need.
  * @property {boolean} takesSamples Whether its tests take a rotating sample of their large tables of cases.
- * @property {number | null} goalMinutes The goal for its tests on two idle cores.
+ * @property {number | null} goalMinutes The goal for its time after the setup, on two idle cores.
  */
 
 /** @param {readonly string[]} omitted */

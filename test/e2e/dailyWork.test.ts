@@ -134,7 +134,8 @@ describe('daily work on one host', function () {
     await focusedTable.waitFor();
     await workbench.page.keyboard.press('m');
     await workbench.page.locator('.monaco-menu .action-label').first().waitFor();
-    // The editor checks a page's focus every 250 ms, and may not return it if the menu closes before the next check.
+    // The editor polls a page's focus every 250 ms. If the menu closes before the next poll, the page might not get the
+    // focus back. This timer runs in the same frame as the poll, so it fires after the poll on a busy machine too.
     await frame.parentFrame()?.evaluate('new Promise((resolve) => setTimeout(resolve, 300))');
     await closeMenus(workbench.page);
     await focusedTable.waitFor();

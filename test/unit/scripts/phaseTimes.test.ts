@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { PhaseTimes } from '../../../scripts/lib/phaseTimes.ts';
 
-describe('the phases of a test run', () => {
-  it('leave the time of one phase out of the elapsed time', async () => {
+describe('PhaseTimes', () => {
+  it('subtracts a named phase from the elapsed time', async () => {
     let nowMs = 1000;
     const phases = new PhaseTimes(() => nowMs);
     const spend = (name: string, ms: number) => phases.measure(name, async () => (nowMs += ms));
