@@ -1,18 +1,19 @@
+import { type Clock, systemClock } from '../../src/base/clock.ts';
 import { formatDuration } from '../../src/base/format.ts';
 
 /** Records when each phase of a test run began and ended. Phases may overlap. */
 export class PhaseTimes {
-  readonly #nowMs: () => number;
+  readonly #clock: Clock;
   readonly #startedAtMs: number;
   readonly #phases = new Map<string, { readonly startMs: number; endMs: number }>();
 
-  constructor(nowMs: () => number = () => performance.now()) {
-    this.#nowMs = nowMs;
-    this.#startedAtMs = nowMs();
+  constructor(clock: Clock = systemClock) {
+    this.#clock = clock;
+    this.#startedAtMs = clock.monotonicMs();
   }
 
   get elapsedMs(): number {
-    return this.#nowMs() - this.#startedAtMs;
+    return this.#clock.monotonicMs() - this.#startedAtMs;
   }
 
   /** Returns the elapsed time, minus the duration of a phase. */

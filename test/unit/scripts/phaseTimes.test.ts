@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { PhaseTimes } from '../../../scripts/lib/phaseTimes.ts';
+import { FakeClock } from '../../support/fakeClock.ts';
 
 describe('PhaseTimes', () => {
   it('subtracts a named phase from the elapsed time', async () => {
-    let nowMs = 1000;
-    const phases = new PhaseTimes(() => nowMs);
-    const spend = (name: string, ms: number) => phases.measure(name, async () => (nowMs += ms));
+    const clock = new FakeClock();
+    const phases = new PhaseTimes(clock);
+    const spend = (name: string, ms: number) => phases.measure(name, () => clock.advance(ms));
 
     await spend('build', 30);
     assert.equal(phases.elapsedMsWithout('setup'), 30);
