@@ -10,6 +10,7 @@ const commits = new Map([
   ['0.6.0', '131a1f74'],
   ['0.7.0', '89b470d5'],
   ['0.8.0', '55881a61'],
+  ['0.9.0', 'dd3eaa80'],
 ]);
 
 /** Builds the releases or commits in `BENCH_RELEASES`, or else the last one, and returns the commands of their aggregators. */
