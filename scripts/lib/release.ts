@@ -16,7 +16,7 @@ export function releaseProblems(): string[] {
     !heading.test(readFileSync(path.join(rootDir, 'CHANGELOG.md'), 'utf8')) &&
       `Date the section of ${productVersion} in CHANGELOG.md.`,
     !existsSync(path.join(rootDir, 'test', 'released', productVersion)) &&
-      'Record the release with npm run promises.',
+      'Record the release with npm run record-release.',
     missing !== null && `The Debian package requires ${missing}.`,
   ].filter((problem) => problem !== false);
 }

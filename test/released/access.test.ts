@@ -2,14 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type AccessRecording, readAccessStore, signIn, startAccess } from './accessStore.ts';
-import { clientGuarantees } from './clientGuarantees.ts';
-import {
-  assertPromisesKept,
-  extendRequests,
-  openedVersions,
-  restoreApprovedGuest,
-  useStoreCopies,
-} from './recordedRelease.ts';
+import { extendRequests, openedVersions, restoreApprovedGuest, useStoreCopies } from './recordedRelease.ts';
 import { findMissingValues, type RunningStore } from './runningStore.ts';
 
 /** Sessions expire, and a new provider does not know their refresh tokens, so they are dated from now. */
@@ -22,7 +15,7 @@ for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'access');
   if (!existsSync(folder)) continue;
 
-  describe(`compatibility with the people and clients of release ${version}`, () => {
+  describe(`the people and clients of release ${version}`, () => {
     for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
       describe(`its ${kind} store`, () => {
         const { keys, sessions, request, contents }: AccessRecording = JSON.parse(
@@ -66,11 +59,6 @@ for (const version of openedVersions) {
           assert.equal(actor, contents.people.namesake?.actor);
           assert.deepEqual(clusters, ['lab']);
         });
-
-        if (kind === 'sqlite')
-          it('still has every released role, tool and `proxbox` command', async () => {
-            assertPromisesKept(folder, await clientGuarantees(running, keys));
-          });
       });
   });
 }

@@ -5,7 +5,6 @@ import { randomUUID } from 'node:crypto';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { waitUntil } from '../support/processes.ts';
 import { putBackup, putGuest } from '../support/putGuest.ts';
-import { metricGuarantees } from './monitoringGuarantees.ts';
 import {
   byId,
   controlSimulator,
@@ -44,11 +43,6 @@ export function startBackups(
       await prepare?.(simulator);
     },
   });
-}
-
-/** Returns the sorted list of guarantees about the metrics of backup servers. */
-export async function backupGuarantees(running: RunningStore, key: string): Promise<string[]> {
-  return [...new Set(await metricGuarantees(running, key, 'backupServers'))].sort();
 }
 
 /** Returns all stored data that later versions must still serve while the cluster and the backup servers are down. */

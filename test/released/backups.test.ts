@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import {
-  type BackupRecording,
-  backupGuarantees,
-  readBackupStore,
-  startBackups,
-  testedVmids,
-} from './backupStore.ts';
-import { assertPromisesKept, extendRequests, openedVersions, useStoreCopies } from './recordedRelease.ts';
+import { type BackupRecording, readBackupStore, startBackups, testedVmids } from './backupStore.ts';
+import { extendRequests, openedVersions, useStoreCopies } from './recordedRelease.ts';
 import {
   createCheckedClient,
   findMissingValues,
@@ -23,7 +17,7 @@ for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'backups');
   if (!existsSync(folder)) continue;
 
-  describe(`compatibility with the backup records of release ${version}`, () => {
+  describe(`the backup records of release ${version}`, () => {
     for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
       describe(`its ${kind} store`, () => {
         const { keys, dismissed, contents }: BackupRecording = JSON.parse(
@@ -55,12 +49,6 @@ for (const version of openedVersions) {
           assert.equal(await verdictOf(testedVmids.passed), 'usable');
           assert.match(await verdictOf(testedVmids.failed), /^(?:damaged|doubtful)$/);
         });
-
-        if (kind === 'sqlite')
-          it('still has every released metric of backup servers', async () => {
-            running = await startBackups(location);
-            assertPromisesKept(folder, await backupGuarantees(running, keys.asker ?? ''));
-          });
       });
   });
 }

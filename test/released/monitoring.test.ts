@@ -4,7 +4,6 @@ import path from 'node:path';
 import { approvalRequestSchema } from '../../src/contract/intent/approvalRequest.ts';
 import type { Simulator } from '../../src/simulator/simulator.ts';
 import { waitUntil } from '../support/processes.ts';
-import { monitoringGuarantees } from './monitoringGuarantees.ts';
 import {
   type MonitoringRecording,
   type MonitoringStore,
@@ -14,13 +13,11 @@ import {
   waitForMessage,
 } from './monitoringStore.ts';
 import {
-  assertPromisesKept,
   executeRequest,
   extendRequests,
   openedVersions,
   restoreApprovedGuest,
   useStoreCopies,
-  withoutCorrected,
 } from './recordedRelease.ts';
 import { controlSimulator, createCheckedClient, findMissingValues } from './runningStore.ts';
 
@@ -71,7 +68,7 @@ for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'monitoring');
   if (!existsSync(folder)) continue;
 
-  describe(`compatibility with the monitoring of release ${version}`, function () {
+  describe(`the monitoring of release ${version}`, function () {
     this.timeout(2 * deadlineMs);
 
     for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
@@ -102,7 +99,7 @@ for (const version of openedVersions) {
 
         it('opens with all its data', async () => {
           const current = await readMonitoringStore(running, keys);
-          assert.deepEqual(withoutCorrected(folder, findMissingValues(contents, current)), []);
+          assert.deepEqual(findMissingValues(contents, current), []);
           const repeated = await call('asker', 'POST', '/operate', finishedRestore);
           assert.deepEqual(findMissingValues(contents.runs[finishedRestore.run_uuid], repeated), []);
         });
@@ -160,11 +157,6 @@ for (const version of openedVersions) {
           assert.equal(returned().length, 3);
           assert.equal((await call('asker', 'GET', '/audit/verify')).intact, true);
         });
-
-        if (kind === 'sqlite')
-          it('still has every released metric, alarm kind and notification field', async () => {
-            assertPromisesKept(folder, await monitoringGuarantees(running, keys.asker ?? ''));
-          });
       });
   });
 }

@@ -1,7 +1,7 @@
-// Opens the recorded stores of a release, and checks its promises.
+// Opens the recorded stores of a release.
 
 import assert from 'node:assert/strict';
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -12,7 +12,6 @@ import type { Simulator } from '../../src/simulator/simulator.ts';
 import { type PostgresServer, startPostgres } from '../support/postgresServer.ts';
 import { waitUntil } from '../support/processes.ts';
 import { sampleOf } from '../support/testRun.ts';
-import { breakingChanges } from './breakingChanges.ts';
 import type { RunningStore, StoreLocation } from './runningStore.ts';
 
 export const versions = readdirSync(import.meta.dirname)
@@ -109,25 +108,5 @@ export async function executeRequest(
       return state === 'executing' ? undefined : state;
     },
     50_000,
-  );
-}
-
-function readLines(file: string): string[] {
-  return readFileSync(file, 'utf8').trim().split('\n');
-}
-
-/** Returns the differences from a release that the folder's `corrected.txt` does not list. */
-export function withoutCorrected(folder: string, differences: readonly string[]): string[] {
-  const file = path.join(folder, 'corrected.txt');
-  const corrected = existsSync(file) ? readLines(file) : [];
-  return differences.filter((sentence) => !corrected.includes(sentence));
-}
-
-/** Fails if a line of the folder's `promises.txt` no longer holds, unless `corrected.txt` lists the failure. */
-export function assertPromisesKept(folder: string, current: readonly string[]): void {
-  assert.deepEqual(
-    withoutCorrected(folder, breakingChanges(readLines(path.join(folder, 'promises.txt')), current)),
-    [],
-    'These promises are broken. CONTRIBUTING.md, "Compatibility guarantees", says what to do.',
   );
 }

@@ -17,7 +17,7 @@ for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'recovery');
   if (!existsSync(folder)) continue;
 
-  describe(`compatibility with the dependent steps and the recovery list of release ${version}`, () => {
+  describe(`the dependent steps and the recovery list of release ${version}`, () => {
     for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
       describe(`its ${kind} store`, () => {
         const { keys, cloneConfig, contents }: RecoveryRecording = JSON.parse(

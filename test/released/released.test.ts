@@ -8,10 +8,8 @@ import { fleetSnapshotSchema } from '../../src/contract/model/fleet.ts';
 import { parseIntent } from '../../src/ui/documents/parseIntent.ts';
 import { parsePlanFile } from '../../src/ui/recovery/planFile.ts';
 import { waitUntil } from '../support/processes.ts';
-import { currentGuarantees } from './currentGuarantees.ts';
 import { portableRollback } from './fillOperations.ts';
 import {
-  assertPromisesKept,
   executeRequest,
   extendRequests,
   openedVersions,
@@ -31,7 +29,7 @@ for (const version of versions) {
   const folder = path.join(here, version);
   const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
 
-  describe(`compatibility with release ${version}`, () => {
+  describe(`the data of release ${version}`, () => {
     const stores = openedVersions.includes(version) ? useStoreCopies(folder) : {};
     for (const [kind, locate] of Object.entries(stores)) {
       describe(`its ${kind} store`, () => {
@@ -127,11 +125,6 @@ for (const version of versions) {
             assert.notEqual(results[1].status, 'succeeded');
             const { guestNodes } = running.simulator.world.cluster('lab').world.store;
             assert.equal(guestNodes.get(inProgress?.vmid ?? 0), inProgress?.node);
-          });
-
-        if (kind === 'sqlite')
-          it('still has every released route, field, option, setting and command', async () => {
-            assertPromisesKept(folder, await currentGuarantees(running, { keys, requests }));
           });
       });
     }

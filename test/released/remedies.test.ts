@@ -23,7 +23,7 @@ for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'remedies');
   if (!existsSync(folder)) continue;
 
-  describe(`compatibility with the recoveries and volume requests of release ${version}`, () => {
+  describe(`the recoveries and volume requests of release ${version}`, () => {
     for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
       describe(`its ${kind} store`, () => {
         const { keys, pending, vanished, identities, contents }: RemedyRecording = JSON.parse(

@@ -8,7 +8,7 @@ import { type Simulator, type SimulatorOptions, startSimulator } from '../../src
 import { startProgram } from '../support/processes.ts';
 
 /** The bundle starts faster, but only the test runner ensures that it is up to date. */
-export const aggregatorProgram = process.env.PROXBOX_SUITE ? 'dist/aggregator.js' : 'src/cli/aggregator.ts';
+const aggregatorProgram = process.env.PROXBOX_SUITE ? 'dist/aggregator.js' : 'src/cli/aggregator.ts';
 
 export type StoreLocation = { readonly sqlite: string } | { readonly postgres: string };
 
@@ -21,9 +21,7 @@ export interface HttpResult {
 
 export interface RunningStore {
   readonly url: string;
-  readonly ready: unknown;
   readonly simulator: Simulator;
-  readonly configFile: string;
   request(key: string, method: string, route: string, body?: unknown): Promise<HttpResult>;
   /** Runs `aggregator keys …` against the same store and returns its output. */
   keys(...args: readonly string[]): Promise<string>;
@@ -49,15 +47,12 @@ interface StartOptions {
   readonly simulation?: Partial<SimulatorOptions>;
   /** Additional keys of the aggregator's configuration. */
   readonly settings?: object;
-  readonly port?: number;
-  /** The aggregator of another build. */
-  readonly program?: string;
 }
 
 /** Starts the simulator and the aggregator. */
 export async function startWithStore(
   store: StoreLocation,
-  { prepare, simulation, settings, port = 0, program: file = aggregatorProgram }: StartOptions = {},
+  { prepare, simulation, settings }: StartOptions = {},
 ): Promise<RunningStore> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
   const simulator = await startSimulator({
@@ -91,15 +86,13 @@ export async function startWithStore(
       ...settings,
     }),
   );
-  const program = await startProgram(file, ['--config', config, '--port', String(port)], {
+  const program = await startProgram(aggregatorProgram, ['--config', config, '--port', '0'], {
     deadlineMs: 180_000,
   });
   const { url } = program.ready as { url: string };
   return {
     url,
-    ready: program.ready,
     simulator,
-    configFile: config,
     async request(key, method, route, body) {
       const response = await fetch(`${url}${route}`, {
         method,

@@ -26,7 +26,7 @@ for (const version of openedVersions) {
   const folder = path.join(import.meta.dirname, version, 'upkeep');
   if (!existsSync(folder)) continue;
 
-  describe(`compatibility with the retentions, lost guests and evidence of release ${version}`, () => {
+  describe(`the retentions, lost guests and evidence of release ${version}`, () => {
     for (const [kind, locate] of Object.entries(useStoreCopies(folder)))
       describe(`its ${kind} store`, () => {
         const { keys, pendingId, restored, lostVmids, evidenceRoute, contents }: UpkeepRecording = JSON.parse(

@@ -5,18 +5,18 @@ import path from 'node:path';
 import { productVersion } from '../../src/base/productVersion.ts';
 import { runNode } from './runningStore.ts';
 
-describe('npm run promises', () => {
+describe('npm run record-release', () => {
   it('refuses to overwrite a recorded release', async () => {
     const parent = mkdtempSync(path.join(tmpdir(), 'proxbox-recorded-'));
     try {
       const release = path.join(parent, productVersion);
       mkdirSync(release);
-      writeFileSync(path.join(release, 'promises.txt'), 'recorded');
+      writeFileSync(path.join(release, 'names.txt'), 'recorded');
       const { status, stderr } = await runNode(['test/released/write.ts', parent]);
       assert.equal(status, 1);
       assert.ok(stderr.includes(productVersion), stderr);
-      assert.deepEqual(readdirSync(release), ['promises.txt']);
-      assert.equal(readFileSync(path.join(release, 'promises.txt'), 'utf8'), 'recorded');
+      assert.deepEqual(readdirSync(release), ['names.txt']);
+      assert.equal(readFileSync(path.join(release, 'names.txt'), 'utf8'), 'recorded');
     } finally {
       rmSync(parent, { recursive: true, force: true });
     }
