@@ -159,6 +159,7 @@ export class ClusterCollector {
         if (includesPending) this.startability.needs.record(guest, config);
         this.backups.tracker.profiles.record(guest, config);
         this.replication.recordConfig(guest.vmid, config);
+        this.guests.addresses.index.record(guest, config);
         identities.record({ cluster: reader.key, vmid: guest.vmid }, config, clock.monotonicMs());
       },
     });

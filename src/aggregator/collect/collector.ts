@@ -10,6 +10,7 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import type { GuestConfigCache } from './guestConfigs/guestConfigCache.ts';
+import { type StaticAddressIndex } from './guests/staticAddressIndex.ts';
 import type { StartMonitor } from './startMonitor.ts';
 
 /** The interfaces through which the HTTP routes and the timeline read cluster data. `collect/` implements them. */
@@ -84,6 +85,8 @@ export interface FleetCollector extends Disposable {
   records(clusterKey: string): FleetRecords | null;
   /** Returns the monitoring of a cluster's starts, or `undefined` for an unknown key. */
   startMonitor(clusterKey: string): StartMonitor | undefined;
+  /** Returns the static addresses of a cluster's guests, or `undefined` for an unknown key. */
+  staticAddresses(clusterKey: string): StaticAddressIndex | undefined;
   /** Fires once per change. `seq` increases by one each time. */
   readonly onDidChange: Event<FleetDelta>;
   /**

@@ -234,6 +234,7 @@ export function createFleetCollector(options: FleetCollectorOptions): MutableFle
     snapshot,
     records: (clusterKey) => findEntry(clusterKey)?.collector.records ?? null,
     startMonitor: (clusterKey) => findEntry(clusterKey)?.collector.startability,
+    staticAddresses: (clusterKey) => findEntry(clusterKey)?.collector.guests.addresses.index,
     onDidChange: changed.event,
     watch(watchOptions) {
       const handles = [

@@ -121,6 +121,14 @@ export const lostGuestSchema = lazyObject(() => ({
 }));
 export type LostGuestSummary = z.infer<typeof lostGuestSchema>;
 
+export const addressConflictSchema = lazyObject(() => ({
+  key: z.string().describe('Identifies the address on its bridge and VLAN.'),
+  address: z.string().describe('The IP address, without its prefix length.'),
+  bridge: z.string().describe('The bridge or VNet.'),
+  vmids: z.array(z.number()).describe('The guests that have it.'),
+}));
+export type AddressConflict = z.infer<typeof addressConflictSchema>;
+
 /** A problem stays listed until its check has run again and found it resolved. */
 export const healthChecksSchema = lazyObject(() => ({
   notChecked: lenientRows(skippedCheckSchema).describe('The checks without a current result.'),
@@ -210,6 +218,13 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The guests that also run on another monitored cluster.'),
+  addressConflicts: z
+    .array(addressConflictSchema)
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The static addresses that several running guests have on one network. Omitted if there are none.',
+    ),
   disabledStorages: z
     .array(disabledStorageSchema)
     .optional()

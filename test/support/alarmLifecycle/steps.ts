@@ -129,6 +129,19 @@ export const setGuest =
   (site) =>
     Object.assign(site.guest(vmid), fields);
 
+/** Gives a guest a static address on `vmbr0`, and a VM the cloud-init drive that applies it. `device` has further options. */
+export const giveAddress =
+  (vmid: number, address: string, device = ''): Step =>
+  (site) => {
+    const { type, config } = site.guest(vmid);
+    const mac = `BC:24:11:00:01:${String(vmid % 100).padStart(2, '0')}`;
+    if (type === 'lxc')
+      return config.set('net0', `name=eth0,bridge=vmbr0,hwaddr=${mac},ip=${address}${device}`);
+    config.set('net0', `virtio=${mac},bridge=vmbr0${device}`);
+    config.set('ipconfig0', `ip=${address}`);
+    return config.set('ide0', `nas:${vmid}/vm-${vmid}-cloudinit.qcow2,media=cdrom`);
+  };
+
 export const crash =
   (vmid: number): Step =>
   (site) =>

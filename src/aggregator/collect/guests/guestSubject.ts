@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import {
+  addressConflictSchema,
   fullFilesystemSchema,
   guestCrashSchema,
   movedGuestSchema,
@@ -16,6 +17,7 @@ import type { Subject, SubjectContext, SubjectInputs } from '../subject.ts';
 import { BootProgress } from '../tasks/bootProgress.ts';
 import { savedTaskListSchema } from '../tasks/savedTasks.ts';
 import { listedTasksPerNode, type TaskHistory } from '../tasks/taskHistory.ts';
+import { AddressConflictCheck } from './addressConflictCheck.ts';
 import { CrashCheck } from './crashCheck.ts';
 import { DuplicateGuestCheck, duplicateGuestSchema } from './duplicateGuestCheck.ts';
 import { FilesystemCheck } from './filesystemCheck.ts';
@@ -58,6 +60,7 @@ export const savedGuestsSchema = z.object({
   movedGuests: z.array(movedGuestSchema).catch([]),
   idleCopies: z.array(z.string()).catch([]),
   duplicateGuests: z.array(duplicateGuestSchema).catch([]),
+  addressConflicts: z.array(addressConflictSchema).optional().catch(undefined),
 });
 type SavedGuests = z.infer<typeof savedGuestsSchema>;
 
@@ -68,6 +71,7 @@ export class GuestSubject implements Subject<SavedGuests> {
   readonly stops: UnexpectedStopDetector;
   readonly originals: OriginalCheck;
   readonly moved: MovedGuestCheck;
+  readonly addresses: AddressConflictCheck;
   readonly #context: SubjectContext;
   readonly #starts: StartCheck;
   readonly #stopCauses: StopCauses;
@@ -105,6 +109,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.#duplicates = new DuplicateGuestCheck(context, identities);
     this.originals = new OriginalCheck(context, identities);
     this.moved = new MovedGuestCheck(context);
+    this.addresses = new AddressConflictCheck(context);
     // A token for some guests does not see the start tasks that reveal a crash.
     const taskChecks = reader.onlyMyGuests ? [] : [this.#crashes, this.#starts];
     this.checks = [
@@ -115,6 +120,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       this.#duplicates,
       this.originals,
       this.moved,
+      this.addresses,
     ];
     tasks.onDidFail(({ message }) => this.#locks.recordTasks(message));
     tasks.onDidRead((list) => {
@@ -187,6 +193,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       }),
       ...(this.originals.stayingOff.length > 0 && { originalsStayingOff: this.originals.stayingOff }),
       ...(this.moved.guests.length > 0 && { movedGuests: this.moved.guests }),
+      ...(this.addresses.conflicts.length > 0 && { addressConflicts: this.addresses.conflicts }),
       // A key that is limited to this cluster must not learn the name of the other one.
       duplicateGuests: this.#duplicates.duplicates.map(({ vmid, mac }) => ({ vmid, mac })),
     };
@@ -212,6 +219,7 @@ export class GuestSubject implements Subject<SavedGuests> {
       replacedGuests: [...this.originals.replaced],
       originalsStayingOff: this.originals.stayingOff,
       movedGuests: this.moved.guests,
+      ...(this.addresses.conflicts.length > 0 && { addressConflicts: this.addresses.conflicts }),
       idleCopies: [...this.originals.idleCopies],
     };
   }
@@ -228,6 +236,7 @@ export class GuestSubject implements Subject<SavedGuests> {
     this.originals.replaced = new Set(saved.replacedGuests);
     this.originals.stayingOff = saved.originalsStayingOff;
     this.moved.guests = saved.movedGuests;
+    this.addresses.conflicts = saved.addressConflicts ?? [];
     this.originals.idleCopies = new Set(saved.idleCopies);
   }
 }

@@ -80,6 +80,7 @@ const scopes: Readonly<Record<Exclude<AlarmKind, AdvisoryKind>, EvidenceScope | 
   guestUnresponsive: ofGuests('onset', 6),
   guestsLost: null,
   guestDuplicated: null,
+  addressConflict: null,
   originalReturned: null,
   guestRestarted: ofGuests('crash'),
   guestCannotStart: ofGuests('onset', 5),

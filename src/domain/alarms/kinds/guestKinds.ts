@@ -108,6 +108,19 @@ export const guestKinds = {
     scope: 'guests',
     notification: { kind: 'resource', settleMs: 2_000 },
   },
+  addressConflict: {
+    name: 'Address conflict',
+    description:
+      "Several running guests have the same static IP address on the same bridge and VLAN. A VM's address comes from its cloud-init settings.",
+    severities: ['warning'],
+    remedy: remedy.step('Give one of the guests another address, or stop it and turn off its Start at boot.'),
+    area: 'guests',
+    order: 116,
+    outageRole: 'independent',
+    inputs: guestInputs,
+    scope: 'guests',
+    notification: { kind: 'resource', settleMs: 2_000 },
+  },
   originalReturned: {
     name: 'Original of a recovered guest',
     description:

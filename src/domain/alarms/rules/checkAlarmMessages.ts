@@ -40,6 +40,12 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
     'Another monitored cluster runs the same {count:guest|guests} with the MAC {count:address|addresses} {macs}, and has this alarm too. The copies can conflict on the network, and their data diverges.',
   duplicatedNextStep:
     'Stop the outdated copy, turn off its Start at boot, and remove it from HA. If both are meant to run, change the MAC address of one.',
+  sharesAddress: 'running with the same IP address',
+  addressOnBridge: '{address} on {bridge}',
+  sharesAddressExplanation:
+    'More than one running guest has {addresses}, so connections can fail or reach the wrong guest.',
+  sharesAddressNextStep:
+    'Give the copy another address, or stop it and turn off its Start at boot. If the guests are on separate networks, silence this alarm.',
   mayRunOnFormerNode: 'may also be running on {node}',
   formerNodeExplanation:
     'A recovery moved {count:this guest|these guests} away from {node}, which has rejoined without a reboot. Proxmox no longer lists what still runs there. Two copies of a guest destroy its disks.',

@@ -47,6 +47,7 @@ export function checkAlarms(input: AlarmContext): Alarm[] {
     taskAlarms,
     hangAlarms,
     duplicateAlarms,
+    addressAlarms,
     formerNodeAlarms,
     originalAlarms,
     clockAlarms,
@@ -234,6 +235,30 @@ function duplicateAlarms(input: AlarmContext, { duplicateGuests = [] }: HealthCh
       condition: messages.duplicated,
       explanation: messages.duplicatedExplanation({ count: guests.length, macs }),
       nextStep: messages.duplicatedNextStep(),
+    }),
+  ];
+}
+
+function addressAlarms(input: AlarmContext, { addressConflicts = [] }: HealthChecks): Alarm[] {
+  const guests = guestsWithVmids(input, [...new Set(addressConflicts.flatMap(({ vmids }) => vmids))]);
+  if (guests.length === 0) return [];
+  const addresses = formatNameList(
+    addressConflicts.map(({ address, bridge }) =>
+      messages.addressOnBridge({ address: nameText(address), bridge: nameText(bridge) }),
+    ),
+    3,
+  );
+  return [
+    clusterAlarm(input.entry, {
+      kind: 'addressConflict',
+      id: alarmIdOf('addressConflict', input.entry.id),
+      tone: 'warn',
+      icon: 'copy',
+      delayMs: duplicateDelayMs,
+      ...aboutGuests(guests),
+      condition: messages.sharesAddress,
+      explanation: messages.sharesAddressExplanation({ addresses }),
+      nextStep: messages.sharesAddressNextStep(),
     }),
   ];
 }

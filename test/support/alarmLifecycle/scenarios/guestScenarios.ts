@@ -9,6 +9,7 @@ import {
   crash,
   destroy,
   endTask,
+  giveAddress,
   migrate,
   minuteMs,
   operate,
@@ -32,6 +33,8 @@ const onSpare = (vmid: number, action: string, params = {}): Step => [
   ({ spare }) => spare.operatorApi.write('POST', `/nodes/${spare.nodes[0]}/qemu/${vmid}/${action}`, params),
   wait(10_000),
 ];
+
+const address = '10.0.0.7/24';
 
 const image = 'nas:iso/debian-12.11.0-amd64-netinst.iso';
 const deleteImage =
@@ -85,6 +88,21 @@ export const guestScenarios: ScenariosOf<typeof guestKinds> = {
     },
     recovery: onSpare(101, 'status/stop'),
     removal: destroy(101),
+  },
+  addressConflict: {
+    prepare: [
+      giveAddress(101, address),
+      giveAddress(102, address, ',tag=20'),
+      giveAddress(104, address),
+      crash(104),
+    ],
+    harmless: wait(minuteMs),
+    fault: operate(104, 'status/start'),
+    evidence: ['resources', 'guestConfig'],
+    move: rename(101),
+    worse: { 'its node fails': powerOff(1) },
+    recovery: operate(104, 'status/stop'),
+    removal: destroy(104),
   },
   guestsLost: {
     site: { nodes: 1, guests: 3, storage: 'local-zfs' },

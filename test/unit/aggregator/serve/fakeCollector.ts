@@ -122,6 +122,9 @@ export class FakeCollector implements FleetCollector {
   startMonitor(): undefined {
     return undefined;
   }
+  staticAddresses(): undefined {
+    return undefined;
+  }
 
   records(clusterKey: string): FleetRecords | null {
     return this.recordsByCluster.get(clusterKey) ?? null;
