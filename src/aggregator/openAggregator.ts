@@ -22,6 +22,7 @@ import type { LostGuestFinder } from './collect/details/lostGuestFinder.ts';
 import { readLostVmids } from './collect/details/lostVmids.ts';
 import { readStorageConditions } from './collect/details/storageConditions.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
+import { type StaticAddressIndex } from './collect/guests/staticAddressIndex.ts';
 import type { HistoryRecorder } from './collect/history/historyRecorder.ts';
 import type { StartMonitor } from './collect/startMonitor.ts';
 import { CertificateWatch } from './config/certificateWatch.ts';
@@ -121,13 +122,12 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
     recordsOf: (cluster) => collector.records(cluster),
     readSaved: (cluster) => backups.sources.inventory.loadLatest(cluster, config.callDeadlineMs),
   };
-  let { enforceNodeSafety, guards, publicUrl } = config;
+  let { publicUrl } = config;
   const clusters: ClusterSet = new ClusterSet(
     config,
     clock,
     (key) => ({
       readWorkInProgress: async () => store && readWorkInProgress(store, key),
-      hasStrictGuards: () => guards.strict,
       findOpenRequest: async (vmid) => store?.approvalRequests.findOpen(key, vmid),
       copySources: { ...copySources, ownKey: key },
       storedEvidence: storedEvidence(key),
@@ -139,6 +139,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       knownReplication: (): ClusterReplication | undefined =>
         collector.records(key)?.clusters[0]?.replication,
       startMonitor: (): StartMonitor | undefined => collector.startMonitor(key),
+      staticAddresses: (): StaticAddressIndex | undefined => collector.staticAddresses(key),
       knownHardware: (): FleetRecords | null => collector.records(key),
       async isPrunedByServer(storage: string): Promise<boolean | null> {
         await backups.sources.servers.ensureCurrent(config.callDeadlineMs);
@@ -155,8 +156,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   );
   const { readers } = clusters;
   const configuredKeys = createConfiguredKeys(config.apiKeys);
-  const writeServices =
-    store === null ? null : await openWriteServices(store, options, configuredKeys, () => enforceNodeSafety);
+  const writeServices = store === null ? null : await openWriteServices(store, options, configuredKeys);
   // Polling can start before the backup services are open.
   let provideFinder: (finder: LostGuestFinder) => void = () => undefined;
   const lostGuestFinder = new Promise<LostGuestFinder>((resolve) => {
@@ -265,12 +265,6 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
       tls: (next) => {
         aggregator.setCertificate(next.tls);
         certificateWatch.replace(next.tls);
-      },
-      guards: (next) => {
-        guards = next.guards;
-      },
-      enforceNodeSafety: (next) => {
-        enforceNodeSafety = next.enforceNodeSafety;
       },
       thresholds: (next) => collector.setThresholds(next.thresholds),
       clusters: (next) => {

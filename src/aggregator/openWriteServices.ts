@@ -30,7 +30,6 @@ export async function openWriteServices(
   store: Store,
   { config, logger, allowedHosts, stateFolder }: WriteServicesOptions,
   configuredKeys: ConfiguredKeys,
-  enforcesNodeSafety: () => boolean,
 ): Promise<WriteServices> {
   const { clock } = store;
   const keyRing = new KeyRing({ keys: store.keys, changes: store.changes, clock, logger });
@@ -66,7 +65,7 @@ export async function openWriteServices(
     configuredKeys,
     provider,
     hasAnyPermission,
-    readSettings: readIntentSettings(store, config.approvals, enforcesNodeSafety),
+    readSettings: readIntentSettings(store, config.approvals),
     bootstrapSecret,
   };
 }
@@ -88,17 +87,12 @@ function createBootstrapSecret(logger: Logger, folder: string | undefined): Boot
 }
 
 /** Maps the stored settings to the form that the change services use. */
-function readIntentSettings(
-  { settings, people }: Store,
-  approvals: ApprovalsConfig,
-  enforcesNodeSafety: () => boolean,
-): ReadIntentSettings {
+function readIntentSettings({ settings, people }: Store, approvals: ApprovalsConfig): ReadIntentSettings {
   return async () => {
     const current = await settings.read();
     return {
       writesEnabled: current.netbox_to_proxmox_enabled,
       selfApprovalAllowed: current.intent_apply_authorization_self_approve_allowed,
-      enforcesNodeSafety: enforcesNodeSafety(),
       people: await people.list(),
       hasStrictApprovals: approvals.strict,
       requiresPersonToApprove: approvals.peopleOnly,

@@ -56,6 +56,10 @@ export const cliMessages = defineMessages('cli', {
   confirmationRequired:
     'Cannot prompt for confirmation without a terminal. Nothing was changed. Use {option} to continue.',
   continuePrompt: 'Continue? [y/N]',
+  acceptRiskOption: 'make the change despite this risk, which its refusal names (repeatable)',
+  unknownRisk: 'The risks are {kinds}.',
+  risksNotAccepted:
+    'Nothing was changed. To accept {count:this risk|these risks}, add --accept-risk {kinds}.',
   notConfirmed: 'Nothing was changed.',
   invalidTimeout: '--timeout must be a number of seconds from 1 to 999999.',
   netboxMissing: '{file} has no netbox section.',

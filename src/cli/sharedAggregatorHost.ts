@@ -54,8 +54,6 @@ export class SharedAggregatorHost {
   /** In the order in which they joined. A window joins again when its settings change. */
   readonly #windows = new Set<AttachedWindow>();
   #server: Server | null = null;
-  /** The windows with `guards.strict`, including closed ones whose runs may still be active. */
-  #strictCount = 0;
   /** From the last window that joined with current secrets, even if it has closed. */
   #currentSecrets: Pick<ResolvedConfig, 'notifications' | 'backupServers'> | null = null;
   #pendingWrites = 0;
@@ -138,11 +136,9 @@ export class SharedAggregatorHost {
       sets: { thresholds: Object.keys(thresholds).length > 0, locations: locations.length > 0 },
     };
     if (!message.hasOutdatedSecrets) this.#currentSecrets = window.config ?? this.#currentSecrets;
-    const isStrict = message.config.guards?.strict === true;
     this.#windows.add(window);
     this.#orphanTimer?.dispose();
     this.#orphanTimer = null;
-    if (isStrict) this.#strictCount += 1;
     try {
       // A later version is served only while a change is in progress.
       await waitWithTimeout(this.#endIfUnneeded(), this.#options.clock, busyCheckMs);
@@ -152,22 +148,16 @@ export class SharedAggregatorHost {
       channel.send({ kind: 'joined', version, pid: process.pid, socketPath: this.#socketPath, apiKey });
       while ((await channel.receive()) !== null);
     } finally {
-      void this.#detach(window, isStrict);
+      void this.#detach(window);
     }
   }
 
-  async #detach(window: AttachedWindow, isStrict: boolean): Promise<void> {
-    const reload = () =>
-      this.#reload().catch((error: unknown) =>
-        this.#options.logger.error('could not apply the settings of the remaining windows', { error }),
-      );
+  async #detach(window: AttachedWindow): Promise<void> {
     this.#windows.delete(window);
     void this.#endIfUnneeded();
-    await reload();
-    if (!isStrict) return;
-    await this.#waitForChanges();
-    this.#strictCount -= 1;
-    await reload();
+    await this.#reload().catch((error: unknown) =>
+      this.#options.logger.error('could not apply the settings of the remaining windows', { error }),
+    );
   }
 
   /** A user who enters the same token again, or reloads the window, has probably repaired it in Proxmox. */
@@ -190,7 +180,7 @@ export class SharedAggregatorHost {
 
   /**
    * Applies the settings of the window that joined last among those of the latest version. A window with the default
-   * thresholds or locations does not replace those of another profile, and guards are strict if any window wants that.
+   * thresholds or locations does not replace those of another profile.
    */
   #reload(): Promise<unknown> {
     const apply = async (): Promise<void> => {
@@ -200,14 +190,13 @@ export class SharedAggregatorHost {
       const configWith = (name: keyof AttachedWindow['sets']): ResolvedConfig =>
         windows.findLast((window) => window.version === version && window.sets[name])?.config ?? config;
       const { notifications, backupServers } = this.#currentSecrets ?? config;
-      const guards = { ...config.guards, strict: this.#strictCount > 0 };
       const { thresholds } = configWith('thresholds');
       const { locations } = configWith('locations');
       const { changed } = await this.#options.aggregator.reload(
-        { ...config, notifications, backupServers, thresholds, locations, guards },
+        { ...config, notifications, backupServers, thresholds, locations },
         reloadActor,
       );
-      if (changed.length > 0) this.#options.logger.info('reloaded the configuration', { changed, guards });
+      if (changed.length > 0) this.#options.logger.info('reloaded the configuration', { changed });
     };
     this.#reloads = this.#reloads.then(apply, apply);
     return this.#reloads;

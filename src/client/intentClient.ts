@@ -73,6 +73,7 @@ import type {
   RestorePreview,
   RestorePreviewRequest,
 } from '../contract/operate/restore.ts';
+import type { RiskKind } from '../contract/operate/risks.ts';
 import type { PlannedTest, TestRestorePlanRequest } from '../contract/operate/testRestore.ts';
 import { type AccessClient, createAccessClient } from './accessClient.ts';
 import {
@@ -136,7 +137,12 @@ export interface IntentClient {
   /** Starts a run and returns immediately. Repeating a `runUuid` returns the same run. */
   apply(
     cluster: string,
-    request: { readonly runUuid: string; readonly diffs: readonly IntentDiff[]; readonly planHash: string },
+    request: {
+      readonly runUuid: string;
+      readonly diffs: readonly IntentDiff[];
+      readonly planHash: string;
+      readonly acceptedRisks?: readonly RiskKind[] | undefined;
+    },
   ): Promise<IntentRun>;
   /** Starts a run of operations and returns immediately. Repeating a `runUuid` returns the same run. */
   operate(
@@ -269,10 +275,15 @@ export function createIntentClient(client: () => Promise<HttpClient>): IntentCli
         body: { cluster, diffs, ...(isReadOnly && { read_only: true }) },
         timeoutMs: longTimeoutMs,
       }),
-    apply: (cluster, { runUuid, diffs, planHash }) =>
+    apply: (cluster, { runUuid, diffs, planHash, acceptedRisks = [] }) =>
       call(intentRoutes.apply, {
         query: { cluster, wait: 'false' },
-        body: { run_uuid: runUuid, diffs, plan_hash: planHash },
+        body: {
+          run_uuid: runUuid,
+          diffs,
+          plan_hash: planHash,
+          ...(acceptedRisks.length > 0 && { accept_risks: [...acceptedRisks] }),
+        },
         timeoutMs: longTimeoutMs,
       }),
     operate: (cluster, { runUuid, steps, concurrency, drainNode }) =>

@@ -21,7 +21,6 @@ import {
   getMachineSetting,
   getSharedSetting,
   getUserSetting,
-  isGuardEnabled,
 } from './settings/userSettings.ts';
 import { PopUpClaims } from './sharing/popUpClaims.ts';
 import { BoundSecrets } from './storage/boundSecrets.ts';
@@ -108,7 +107,6 @@ export function createServices(context: vscode.ExtensionContext): Services {
             secrets: credentials,
             onRemovedElsewhere,
             hasOutdatedSecrets: () => writeGuard?.isOutdated === true,
-            hasStrictGuards: () => isGuardEnabled('guards.strict'),
             locations: () => backend.locationSettings(getSharedSetting),
             thresholds: () => backend.thresholdSettings(getSharedSetting),
           }),
@@ -120,7 +118,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
   disposables.add(
     vscode.workspace.onDidChangeConfiguration((event) => {
       if (
-        ['thresholds', 'locations', 'guards', 'timeline.retentionDays'].some((name) =>
+        ['thresholds', 'locations', 'timeline.retentionDays'].some((name) =>
           event.affectsConfiguration(`proxbox.${name}`),
         )
       )

@@ -6,7 +6,6 @@ import * as vscode from 'vscode';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { destinationMessages } from '../../src/extension/connections/destinationMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
-import { isGuardEnabled } from '../../src/extension/settings/userSettings.ts';
 import { netboxCommandMessages } from '../../src/ui/flows/netbox/netboxCommandMessages.ts';
 import { type CountingServer, startCountingServer } from '../support/countingServer.ts';
 import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
@@ -175,22 +174,6 @@ describe('remote settings that redirect a secret of an earlier version', () => {
     assert.equal((await credentials.read(after)).state, 'found');
     assert.equal((await credentials.read(before)).state, 'withheld');
     await secrets.delete('server');
-  });
-
-  it('can turn strict guards on, but not off', async () => {
-    const target = vscode.ConfigurationTarget.Global;
-    try {
-      await setRemote('guards.strict', true);
-      assert.equal(isGuardEnabled('guards.strict'), true);
-      await setRemote('guards.strict', undefined);
-      assert.equal(isGuardEnabled('guards.strict'), false);
-      await configuration().update('guards.strict', true, target);
-      await setRemote('guards.strict', false);
-      assert.equal(isGuardEnabled('guards.strict'), true);
-    } finally {
-      await setRemote('guards.strict', undefined);
-      await configuration().update('guards.strict', undefined, target);
-    }
   });
 
   it("get NetBox's token only after approval, while the cluster stays connected", async () => {

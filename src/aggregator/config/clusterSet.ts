@@ -13,7 +13,6 @@ type StoreAccess = (
 ) => Pick<
   ClusterApi,
   | 'readWorkInProgress'
-  | 'hasStrictGuards'
   | 'findOpenRequest'
   | 'copySources'
   | 'storedEvidence'
@@ -21,6 +20,7 @@ type StoreAccess = (
   | 'knownReplication'
   | 'knownHardware'
   | 'startMonitor'
+  | 'staticAddresses'
   | 'readFleetMacs'
   | 'readMonitoredClusters'
   | 'readClaimedMacs'

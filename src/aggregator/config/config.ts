@@ -78,8 +78,6 @@ export interface ResolvedConfig {
   readonly sessions: SessionsConfig;
   readonly history: HistoryConfig;
   readonly approvals: ApprovalsConfig;
-  readonly enforceNodeSafety: boolean;
-  readonly guards: { readonly strict: boolean };
   readonly thresholds: FleetThresholds;
   readonly notifications: ResolvedNotifications;
   /** `null` if no NetBox is configured. */
@@ -200,8 +198,6 @@ export function resolveConfig(
     sessions: config.sessions,
     history: config.history,
     approvals: config.approvals,
-    guards: config.guards,
-    enforceNodeSafety: config.enforceNodeSafety,
     notifications: withPublicUrl(notifications, config.publicUrl),
     thresholds: resolveThresholds(config),
     netbox,

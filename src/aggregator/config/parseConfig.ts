@@ -88,9 +88,22 @@ function withoutEmptySections(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).filter(([, child]) => child !== null));
 }
 
+/** The paths of keys that no longer have an effect. A file that has them still loads. */
+const removedKeys: readonly (readonly string[])[] = [['enforceNodeSafety'], ['guards']];
+
+function withoutKey(value: unknown, [name, ...rest]: readonly string[]): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).flatMap(([key, child]) => {
+      if (key !== name) return [[key, child]];
+      return rest.length === 0 ? [] : [[key, withoutKey(child, rest)]];
+    }),
+  );
+}
+
 /** Validates an already parsed configuration. Unknown keys are rejected. */
 export function parseConfig(value: unknown): AggregatorConfig {
-  const parsed = aggregatorConfigSchema.safeParse(value ?? {}, {
+  const parsed = aggregatorConfigSchema.safeParse(removedKeys.reduce(withoutKey, value ?? {}), {
     error: explainConfigIssue,
     reportInput: true,
   });

@@ -77,9 +77,6 @@ export async function runCheckCommand(args: readonly string[]): Promise<number> 
     ...checkChannels(config),
     ...checkCertificate(config),
   ];
-  // Without a store, the aggregator changes nothing.
-  if (config.store !== null && !config.enforceNodeSafety)
-    results.push({ state: 'warning', subject: 'node safety', message: checkMessages.nodeSafetyOff() });
   report(
     results.map((result) => ({ ...result, message: scrubText(result.message, secrets) })),
     options,

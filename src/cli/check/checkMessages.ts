@@ -50,8 +50,6 @@ export const checkMessages = defineMessages('cliCheck', {
   storeUnusable: "Cannot use the store ({reason}). Check the free disk space and this user's permissions.",
   trailingComment:
     'The value of {name} includes a "#" and the text after it. Move a comment to its own line, or quote the value.',
-  nodeSafetyOff:
-    'A script can reboot or shut down a node even if that breaks quorum or blocks Ceph. Add "enforceNodeSafety: true" to the configuration.',
   noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',
   unownedApproverKey:
     'The key {id} of {actor} can approve requests but belongs to no person, so its holder could approve their own request. Run "people link", revoke the key, or set approvals.peopleOnly.',

@@ -5,6 +5,7 @@ import {
   type RollingStepRequest,
   rollingStepRequestSchema,
 } from '../../contract/rolling/rollingRoutes.ts';
+import { type RiskOptions, withAcceptRisk } from '../acceptRisk.ts';
 import { cliHelpMessages } from '../cliHelpMessages.ts';
 import { cliMessages } from '../cliMessages.ts';
 import {
@@ -29,7 +30,7 @@ const actions = {
   preview: { help: messages.previewAction, options: previewOptions },
   start: {
     help: messages.startAction,
-    options: [...previewOptions, ...execOptions, 'allowShutdown', 'yes', 'detach'],
+    options: [...previewOptions, ...execOptions, 'allowShutdown', 'acceptRisk', 'yes', 'detach'],
   },
   list: { help: messages.listAction, options: [] },
   show: { help: messages.showAction, options: [] },
@@ -42,7 +43,7 @@ const actions = {
 };
 type Action = keyof typeof actions;
 
-interface Options extends ServerOptions {
+interface Options extends ServerOptions, RiskOptions {
   readonly cluster?: string;
   readonly rebootOnly?: true;
   readonly alwaysReboot?: true;
@@ -70,7 +71,7 @@ export const rollingActions = Object.keys(actions);
 /** Declares the command's arguments and help. */
 export function createRollingCommand(program: string): Command {
   const help = Object.fromEntries(Object.entries(actions).map(([name, action]) => [name, action.help()]));
-  return addServerOptions(createCommand(`${program} rolling-update`, messages.description()))
+  return withAcceptRisk(addServerOptions(createCommand(`${program} rolling-update`, messages.description())))
     .usage('ACTION [RUN] --url URL [options]')
     .argument('[ACTION]', messages.actionArgument())
     .argument('[RUN]', messages.runArgument())

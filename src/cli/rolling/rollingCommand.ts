@@ -3,12 +3,14 @@ import { systemClock } from '../../base/clock.ts';
 import { formatTime } from '../../base/formatTime.ts';
 import { shellWord } from '../../base/shellLine.ts';
 import { plainText } from '../../base/text.ts';
+import { risksIn } from '../../contract/operate/risks.ts';
 import { rollingRoutes } from '../../contract/rolling/rollingRoutes.ts';
 import type { RollingUpdate } from '../../contract/rolling/rollingUpdate.ts';
 import { nameText } from '../../domain/text/labels.ts';
 import { rollingTitle } from '../../domain/text/rollingLabels.ts';
 import { withPreview } from '../../ui/changes/applyConfirmation.ts';
 import { toPreview } from '../../ui/preview/toPreview.ts';
+import { reportOpenRisks } from '../acceptRisk.ts';
 import { CommandError, printJson, printLines, printNotes, UsageError } from '../commandLine.ts';
 import { confirm } from '../confirm.ts';
 import { exitCodes } from '../exitCodes.ts';
@@ -86,6 +88,7 @@ async function previewAndStart(server: ServerConnection, options: RollingArgumen
   if (options.action === 'preview') return exitCodes.ok;
   const vmids = preview.shutdown_vmids;
   requireShutdownConsent(vmids, allowed);
+  if (reportOpenRisks(preview.ranked_findings ?? [], options.acceptRisk)) return exitCodes.blocked;
   const { cluster } = request;
   const question = {
     kind: 'typed',
@@ -103,6 +106,7 @@ async function previewAndStart(server: ServerConnection, options: RollingArgumen
     cluster: request.cluster,
     preview_id: preview.preview_id,
     allow_shutdown: vmids,
+    accept_risks: risksIn(preview.ranked_findings),
   };
   const run = await server.rolling.start(body).catch((error: unknown) => {
     throw isTransient(error)

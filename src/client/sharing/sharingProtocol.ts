@@ -15,7 +15,6 @@ export const joinMessageSchema = z.object({
   seizesChannels: z.boolean(),
   /** The aggregator's configuration according to this window's settings. */
   config: z.looseObject({
-    guards: z.looseObject({ strict: z.boolean().optional() }).optional(),
     thresholds: z.looseObject({}).optional(),
     locations: z.array(z.unknown()).optional(),
   }),

@@ -158,15 +158,6 @@ export const approvalsConfigSchema = lazyStrictObject(() => ({
 }));
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;
 
-const guardsConfigSchema = lazyStrictObject(() => ({
-  strict: z
-    .boolean()
-    .default(false)
-    .describe(
-      'Refuses a change if the API token lacks a privilege that one of its safety checks needs. Otherwise, the change is made with a warning.',
-    ),
-}));
-
 const listenConfigSchema = lazyStrictObject(() => ({
   host: z
     .string()
@@ -240,13 +231,6 @@ export const aggregatorConfigSchema = z
     sessions: sessionsConfigSchema.prefault({}).describe('How long a sign-in lasts.'),
     history: historyConfigSchema.prefault({}).describe('How much history is recorded and kept.'),
     approvals: approvalsConfigSchema.prefault({}).describe('Approval rules that no API key can change.'),
-    enforceNodeSafety: z
-      .boolean()
-      .default(false)
-      .describe(
-        'Refuses a risky reboot or shutdown of a node for all callers, unless they accept the risks. `init` turns it on.',
-      ),
-    guards: guardsConfigSchema.prefault({}).describe('The safety checks of changes.'),
     thresholds: thresholdsConfigSchema.optional().describe('The alarm thresholds of all clusters.'),
     notifications: notificationsConfigSchema.prefault({}).describe('Where alarms are sent.'),
     netbox: netboxConfigSchema.optional().describe('The NetBox instance to sync.'),

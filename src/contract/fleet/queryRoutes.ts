@@ -70,7 +70,7 @@ export const queryRoutes = {
       ignoreGuests: z
         .enum(['true', 'false'])
         .optional()
-        .describe('Checks only quorum, Ceph and migrations, such as before a drain.'),
+        .describe('Accepts that running guests go down if they could start again, such as before a drain.'),
     }),
     reply: nodeStopCheckSchema,
   }),

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { backupVerdictSchema } from '../model/storage/backupAvailability.ts';
-import { rankedFindingsField } from '../operate/finding.ts';
+import { acceptRisksField, rankedFindingsField } from '../operate/finding.ts';
 import { restoreValidationMessages } from '../operate/optionValidationMessages.ts';
 import { backupVolumeSchema, storageNameSchema } from '../operate/restore.ts';
 import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
@@ -323,6 +323,8 @@ export const confirmedTargetSchema = lazyStrictObject(() => ({
   vmid: z.number().int(),
   node: z.string().min(1).max(63),
   kind: guestKindSchema,
+  /** Not in proxbox-api. Only an approval reads it. */
+  accept_risks: acceptRisksField(),
 }));
 export type ConfirmedTarget = z.infer<typeof confirmedTargetSchema>;
 

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { outageRiskSchema } from '../model/nodeOutage.ts';
+import { acceptRisksField } from '../operate/finding.ts';
 import { operationNames } from '../operate/operations.ts';
 import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../schemas/lenient.ts';
@@ -21,6 +22,7 @@ export const applyRequestSchema = lazyStrictObject(() => ({
    * changed.
    */
   plan_hash: z.string().max(128).optional(),
+  accept_risks: acceptRisksField(),
 }));
 export type ApplyRequest = z.input<typeof applyRequestSchema>;
 

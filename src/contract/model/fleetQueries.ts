@@ -124,11 +124,6 @@ export const nodeStopCheckSchema = lazyObject(() => ({
     .catch('unknown')
     .describe('Only `safe` allows the shutdown.'),
   reasons: z.array(z.string()).describe('Why it is not safe, or unknown.'),
-  warnings: z
-    .array(z.string())
-    .optional()
-    .catch(undefined)
-    .describe('The running guests that could not start again. They do not change the verdict.'),
 }));
 /** Whether a node can be powered off now. */
 export type NodeStopCheck = z.infer<typeof nodeStopCheckSchema>;

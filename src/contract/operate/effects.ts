@@ -1,4 +1,3 @@
-import type { OutageRiskKind } from '../model/nodeOutage.ts';
 import type { NewBackupJob } from './newBackupJob.ts';
 
 /** What a change would do to its subject. The aggregator's guards judge these, whichever path the change takes. */
@@ -26,7 +25,7 @@ export type Effect =
       /** Set if the change interrupts only a container. */
       readonly ifKind?: 'lxc';
     }
-  | { readonly kind: 'takeNodeAway'; readonly acceptedRisks: readonly OutageRiskKind[] | undefined }
+  | { readonly kind: 'takeNodeAway' }
   | {
       /** The node starts its guests that have Start at boot. */
       readonly kind: 'bootNode';

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from '../schemas/lazyObject.ts';
 import { openEnum } from '../schemas/lenient.ts';
+import { riskKinds } from './risks.ts';
 
 /** What the checks of a change found, in the one form that every preview shows. */
 
@@ -46,6 +47,9 @@ export const findingSchema = lazyObject(() => ({
     .catch(undefined)
     .describe('Replaces `value`, which has a time in UTC, in a view with a clock: "13h ago on nas".'),
   explanation: z.string().optional().catch(undefined).describe('Whole sentences, for the details.'),
+  risk: openEnum(riskKinds)
+    .optional()
+    .describe('Set if the change is refused unless its call lists this value in `accept_risks`.'),
   is_unchecked: z
     .boolean()
     .optional()
@@ -77,6 +81,14 @@ export const rankedFindingsField = () =>
     .optional()
     .catch(undefined)
     .describe('What the change will do, worst first, and most relevant first within a rank. Since 0.9.0.');
+
+/** The field `accept_risks` of every request that can have risks. */
+export const acceptRisksField = () =>
+  z
+    .array(z.enum(riskKinds))
+    .max(riskKinds.length)
+    .optional()
+    .describe('The risks that the caller accepts. Any other is refused with `risk_not_accepted`.');
 
 /** Returns findings with the worst first. Those of one rank keep their order, and an unknown rank comes first. */
 export function worstFirst<Ranked extends Pick<Finding, 'rank'>>(findings: readonly Ranked[]): Ranked[] {

@@ -11,6 +11,7 @@ import {
 import { guestTitle, type NamedGuest } from '../guestName.ts';
 import { timedText } from '../timedText.ts';
 import type { Finding, FindingRank, FindingSubject } from './finding.ts';
+import type { RiskKind } from './risks.ts';
 
 /** Catalogs that declare the rank, the label and the value of a finding beside its sentence. */
 
@@ -21,7 +22,7 @@ export type ExplainedFinding = Finding & { readonly explanation: string };
 export type RankedMessage = Message & { readonly finding: ExplainedFinding };
 
 interface FindingTemplate<Brief extends string = string, Text = string | undefined> {
-  readonly traits: Pick<Finding, 'is_unchecked' | 'is_reassuring'> & { readonly rank: FindingRank };
+  readonly traits: Pick<Finding, 'risk' | 'is_unchecked' | 'is_reassuring'> & { readonly rank: FindingRank };
   readonly label: Brief;
   readonly value: Brief;
   readonly text: Text;
@@ -55,6 +56,11 @@ export const reassures = templateOf({ rank: 'information', is_reassuring: true }
 export const unchecked = templateOf({ rank: 'weakens_protection', is_unchecked: true });
 /** Declares a missing check of something minor. Its value must say so. */
 export const uncheckedDetail = templateOf({ rank: 'information', is_unchecked: true });
+
+/** Declares that a finding is always this risk. */
+export function risky<Template extends FindingTemplate>(risk: RiskKind, template: Template): Template {
+  return { ...template, traits: { ...template.traits, risk } };
+}
 
 type Args<Name extends string> = [Name] extends [never] ? [] : [params: MessageParams<Name>];
 
@@ -120,6 +126,11 @@ function toFormat(code: string, { traits, label, value, text }: FindingTemplate)
 /** Gives a finding an explanation that is composed at run time. */
 export function explain(finding: Finding, explanation: string): ExplainedFinding {
   return { ...finding, explanation };
+}
+
+/** Returns a finding as the message with its code and explanation. */
+export function toRankedMessage(finding: ExplainedFinding): RankedMessage {
+  return { code: finding.code, params: finding.params, text: finding.explanation, finding };
 }
 
 /** Drops the findings that repeat an explanation. */

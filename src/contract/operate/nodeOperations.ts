@@ -1,25 +1,17 @@
-import type { OutageRiskKind } from '../model/nodeOutage.ts';
 import { noEffects } from './effects.ts';
 import { type OperationDeclaration, type OperationTable, privilegesOn } from './operationDeclaration.ts';
 import { operationMessages as messages } from './operationMessages.ts';
 import { optionValidationMessages } from './optionValidationMessages.ts';
 import { isStartableService, osdIdOf, startableServices } from './startableServices.ts';
 
-/** The `reason` of a step that has a risk which the caller has not accepted. */
-export const riskNotAccepted = 'risk_not_accepted';
-
 const onNode = { subject: 'node', permission: 'operate_nodes', preconditions: { quorum: 'never' } } as const;
 
 const powerOff = {
   ...onNode,
   nodePower: 'off',
-  effects: ({ accept_risks: risks }) => [
-    { kind: 'takeNodeAway', acceptedRisks: risks as OutageRiskKind[] | undefined },
-  ],
+  effects: () => [{ kind: 'takeNodeAway' }],
   requiredPrivileges: ({ nodePath }) => privilegesOn(nodePath, 'Sys.PowerMgmt'),
-  options: {
-    accept_risks: { type: 'risks', description: messages.risksOption(), isOptional: true, cli: 'derived' },
-  },
+  options: {},
 } as const satisfies Partial<OperationDeclaration>;
 
 const services = startableServices.join(', ');
@@ -28,7 +20,7 @@ const services = startableServices.join(', ');
 export const nodeOperations = {
   reboot_node: {
     ...powerOff,
-    effects: (options) => [...powerOff.effects(options), { kind: 'bootNode' }],
+    effects: () => [...powerOff.effects(), { kind: 'bootNode' }],
     title: messages.rebootNode(),
     shortTitle: messages.reboot(),
     progressTitle: messages.rebootNodeProgress(),

@@ -92,7 +92,6 @@ export const operationMessages = defineMessages('operationDeclaration', {
   downloadTemplateSummary: 'let a node download a container template',
 
   copiesStayOffOption: 'Confirms that no recovered guest or original on the node has Start at boot.',
-  risksOption: 'The accepted risks. Any other risk refuses the step. Pass an empty list to accept none.',
   serviceOption: 'An OSD of the node, such as osd.3, or one of {services}.',
   stateOption: 'Requested state.',
   initialStateOption: 'Requested state. By default, the guest keeps its power state.',

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { noParams, noQuery, route, segment, vmid } from '../http/routeDefinition.ts';
 import { runSchema } from '../intent/run.ts';
-import { outageRiskKinds, outageRiskSchema } from '../model/nodeOutage.ts';
+import { outageRiskSchema } from '../model/nodeOutage.ts';
 import { lazyObject, lazyStrictObject } from '../schemas/lazyObject.ts';
 import { lenientText, openEnum } from '../schemas/lenient.ts';
 import { plainLine } from '../schemas/plainLine.ts';
@@ -13,6 +13,7 @@ import { operationNames, operations } from './operations.ts';
 import { optionChoicesSchema } from './optionChoices.ts';
 import { replicationLogSchema } from './replicationLog.ts';
 import { restoreRoutes } from './restore.ts';
+import { riskKinds } from './risks.ts';
 import { testRestoreRoutes } from './testRestore.ts';
 
 /** Route definitions for running and checking operations. */
@@ -29,7 +30,7 @@ const optionDocs = operationNames
     ),
   )
   .concat(
-    `- The risks in \`accept_risks\` are ${outageRiskKinds.join(', ')}.`,
+    `- Every operation, \`accept_risks\` (optional): the risks that the caller accepts, of ${riskKinds.join(', ')}.`,
     '- An HA rule also has a `type`: `node-affinity` or `resource-affinity`. Each of its `nodes` has a `name` and a `priority` (optional).',
     '- `configure`: `nics`, each with `key`, `bridge` (optional) and `tag` (optional; `none` removes it). Other options of a device are kept.',
     '- `test_restore`: `backup`, `storage` (optional) and `agent_timeout_seconds` (optional, default 180). `vmid` and `node` are those of the copy. `bridges` (optional) maps saved bridges to new ones. `foreign` (optional) marks the backup of a guest of another cluster.',
@@ -113,7 +114,7 @@ export const stepCheckSchema = lazyObject(() => ({
   verdict: openEnum(['ready', 'skipped', 'refused']),
   reason: lenientText,
   message: lenientText,
-  /** For a reboot or shutdown of a node: all of its risks, whether they are accepted or not. */
+  /** For a reboot or shutdown of a node: the result of the outage check, whether it is accepted or not. */
   risks: z.array(outageRiskSchema).optional(),
   /** Side effects that the user should know before confirming the step, as sentences. */
   notes: z.array(z.string()).optional().catch(undefined),
@@ -123,11 +124,6 @@ export const stepCheckSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('For a refused step: further options with which its guards have passed, such as `without`.'),
-  stop_risk: openEnum(['loses_data', 'stays_down', 'freezes_users'])
-    .optional()
-    .describe(
-      'Set if the step stops a guest that could not start again, which the first note names. `loses_data`: the guest may hold the last copy of a disk. `freezes_users`: it could start again, but serves the storage of running guests.',
-    ),
 }));
 export type StepCheck = z.infer<typeof stepCheckSchema>;
 

@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import { intentValidationMessages } from '../intent/intentValidationMessages.ts';
-import { outageRiskKinds } from '../model/nodeOutage.ts';
 import { downloadInputs } from './downloads.ts';
 import { haAttempts, haComment, haDigest, haNodes, haResources, haSectionName } from './haSchemas.ts';
 
@@ -11,7 +10,6 @@ export const optionTypes = {
     .string()
     .max(255)
     .regex(/^[\w.-]+(?:\/[\w.-]+){0,2}$/, intentValidationMessages.invalidName()),
-  risks: z.array(z.enum(outageRiskKinds)).max(outageRiskKinds.length),
   /** An empty string removes a resource from its group. */
   haGroup: z.union([z.literal(''), haSectionName]),
   haAttempts,

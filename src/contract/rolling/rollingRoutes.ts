@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { noParams, noQuery, route, segment } from '../http/routeDefinition.ts';
+import { acceptRisksField } from '../operate/finding.ts';
 import { lazyStrictObject } from '../schemas/lazyObject.ts';
 import { lenientRows } from '../schemas/lenient.ts';
 import { plainLine } from '../schemas/plainLine.ts';
@@ -50,6 +51,7 @@ export const rollingStartRequestSchema = lazyStrictObject(() => ({
     .max(10_000)
     .optional()
     .describe("The guests that the run may shut down. Must include the preview's `shutdown_vmids`."),
+  accept_risks: acceptRisksField(),
 }));
 export type RollingStartRequest = z.infer<typeof rollingStartRequestSchema>;
 

@@ -92,8 +92,6 @@ export interface OpenConnectionOptions {
   readonly timelineRetentionDays: () => number;
   /** Whether another window has stored secrets that this one does not know. */
   readonly hasOutdatedSecrets?: () => boolean;
-  /** `guards.strict` of embedded aggregators. */
-  readonly hasStrictGuards?: () => boolean;
   /** The alarm thresholds of embedded aggregators. */
   readonly thresholds?: () => ThresholdsConfig;
   /** The declared locations of storages, for embedded aggregators. */
@@ -259,7 +257,6 @@ async function directConfig(
       })),
     },
     history: { retentionDays: options.timelineRetentionDays() },
-    guards: { strict: options.hasStrictGuards?.() ?? false },
     locations: options.locations?.() ?? [],
     thresholds: options.thresholds?.() ?? {},
   };

@@ -37,11 +37,6 @@ export function getSharedSetting(key: string): unknown {
   return sharedValue(inspect(`${section}.${key}`), placement());
 }
 
-/** Returns whether a guard is turned on. Remote settings can turn it on, but not off. */
-export function isGuardEnabled(key: string): boolean {
-  return getLocalSetting(key) === true || getUserSetting(key) === true;
-}
-
 /** Returns whether the remote settings define a setting, or a part of it. */
 export function isRemoteSetting(key: string): boolean {
   return hasRemoteValue(inspect(`${section}.${key}`), placement());

@@ -1,4 +1,4 @@
-import { defineFindings, losesData, outage } from '../../contract/operate/findingCatalog.ts';
+import { defineFindings, losesData, outage, risky } from '../../contract/operate/findingCatalog.ts';
 
 /** What a guest lacks for its next start. */
 export const obstacleMessages = defineFindings('startObstacle', {
@@ -13,9 +13,12 @@ export const obstacleMessages = defineFindings('startObstacle', {
   mappingInvalid: 'Its {key} uses the resource mapping {name}, for which {node} reports "{detail}".',
   unknown: 'Its {key} needs {name}, which is missing.',
   wouldStayDown: outage('Restart', 'Will not start again', '{guest} could not start again. {reason}'),
-  stopLosesData: losesData(
-    'Data',
-    'The last copy of a disk may be lost',
-    'Do not stop {guest}. {reason} The running guest may hold the last copy of that disk, so first copy its data out from inside the guest.',
+  stopLosesData: risky(
+    'data_loss',
+    losesData(
+      'Data',
+      'The last copy of a disk may be lost',
+      'Do not stop {guest}. {reason} The running guest may hold the last copy of that disk, so first copy its data out from inside the guest.',
+    ),
   ),
 });

@@ -3,6 +3,7 @@ import type { IntentDiff } from '../../contract/intent/diff.ts';
 import type { PlanReply } from '../../contract/intent/plan.ts';
 import type { IntentRun, RunItem } from '../../contract/intent/run.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
+import type { RiskKind } from '../../contract/operate/risks.ts';
 
 /**
  * The server API for planning and applying changes. Its promises reject with errors whose messages can be shown to
@@ -22,6 +23,7 @@ export interface ApplyRequest {
   readonly runUuid: string;
   readonly diffs: readonly IntentDiff[];
   readonly planHash: string;
+  readonly acceptedRisks: readonly RiskKind[];
 }
 
 /** The server API for plans and for operations on guests, nodes and HA. */

@@ -1,6 +1,7 @@
 import { plainText } from '../../base/text.ts';
 import type { IntentRun } from '../../contract/intent/run.ts';
 import type { DrainPlan, DrainStep } from '../../contract/operate/drain.ts';
+import type { Finding } from '../../contract/operate/finding.ts';
 import { about, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
 import type { ChangePreview } from '../../contract/pages/changePreview.ts';
@@ -250,4 +251,15 @@ export function remainingGuestLines(plan: DrainPlan, run: DrainRun): string[] {
       ? [nodeImpactMessages.remainingUnknown()]
       : []),
   ];
+}
+
+/** Returns the risks of the chosen steps of a drain. A server whose users are shut down first is none. */
+export function drainRisks(plan: DrainPlan, chosen: readonly OperationStep[]): Finding[] {
+  const harmless = plan.steps.filter(
+    ({ vmid, storage_users: users = [] }) =>
+      !chosen.some((step) => step.vmid === vmid) || users.every((user) => isShutDown(chosen, user.vmid)),
+  );
+  return (plan.ranked_findings ?? []).filter(
+    ({ risk, subject }) => risk !== undefined && !harmless.some(({ vmid }) => vmid === subject?.vmid),
+  );
 }

@@ -10,10 +10,11 @@ import type { ChangePreview } from '../../contract/pages/changePreview.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { withPreview } from '../changes/applyConfirmation.ts';
 import { consequenceFindings, sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';
+import { confirmButton } from '../preview/review.ts';
 import { toPreview } from '../preview/toPreview.ts';
 import type { GuestRowOperation } from './operationChecks.ts';
 import { type ConfirmedGuest, impliedEffects, type OperationImpact } from './operationConfirmation.ts';
-import { areRanked, stepFindings } from './stepChecks.ts';
+import { areRanked, canRun, stepFindings } from './stepChecks.ts';
 import { stepFindingMessages as messages } from './stepFindingMessages.ts';
 
 /** Builds the preview of an operation on guests. */
@@ -47,7 +48,7 @@ export function operationPreview(
   ];
   const options = { nowMs, vmids: guests.map(({ vmid }) => vmid) };
   if (checks !== null && areRanked(checks)) {
-    const ready = guests.filter((_guest, index) => checks[index]?.verdict === 'ready');
+    const ready = guests.filter((_guest, index) => checks[index] !== undefined && canRun(checks[index]));
     const implied = ready.flatMap((guest) => about(toGuestSubject(guest), impliedFindings(operation, guest)));
     const notes = [
       ...(selfExplanatory.includes(operation) ? [] : main),
@@ -84,6 +85,6 @@ export function withOperationPreview(
     preview: operationPreview(checked, nowMs),
     subtitle: names.length > 1 ? formatNameList(names, maxNamedGuests) : undefined,
     remarks,
-    button: operations[operation].title,
+    button: confirmButton(operations[operation].title, stepFindings(checked.checks ?? [])),
   });
 }

@@ -8,6 +8,7 @@ import {
   type StepCheck,
 } from '../../contract/operate/operationRoutes.ts';
 import { effectsOf, isOperationName } from '../../contract/operate/operations.ts';
+import { accepting, riskNotAccepted, risksIn } from '../../contract/operate/risks.ts';
 import { sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';
 import { stepFindingMessages as messages } from './stepFindingMessages.ts';
 
@@ -28,6 +29,19 @@ export async function checkAllSteps(
   for (let start = 0; start < steps.length; start += maxCheckedSteps)
     results.push(...(await server.checkSteps(cluster, steps.slice(start, start + maxCheckedSteps))));
   return results;
+}
+
+/** Returns whether a step will run, provided that its risks are accepted. */
+export function canRun({ verdict, reason }: StepCheck): boolean {
+  return verdict === 'ready' || reason === riskNotAccepted;
+}
+
+/** Returns the steps with the risks of their checks accepted, for a user who has confirmed the preview of those checks. */
+export function acceptingShownRisks<Step extends OperationStep>(
+  steps: readonly Step[],
+  checks: readonly StepCheck[],
+): Step[] {
+  return steps.map((step, index) => accepting(step, risksIn(checks[index]?.ranked_findings)));
 }
 
 /** Returns whether an operation is always confirmed, because only the server can say what it will do. */
@@ -67,20 +81,15 @@ export function stepFindings(
   checks: readonly StepCheck[],
   guests: readonly Parameters<typeof toGuestSubject>[0][] = [],
 ): Finding[] {
-  return checks.flatMap(
-    ({ verdict, message, notes = [], stop_risk: risk, ranked_findings: ranked }, index) => {
-      if (ranked !== undefined) return ranked;
-      if (verdict === 'ready')
-        return notes.flatMap((note, position) =>
-          sentenceFindings(position === 0 && risk === 'loses_data' ? risk : unrankedWarning, [note]),
-        );
-      if (checks.length === 1) return sentenceFindings('later', message === null ? [] : [message]);
-      const guest = guests[index];
-      const finding = (verdict === 'skipped' ? messages.skipped : messages.refused).finding();
-      return {
-        ...explain(finding, message ?? ''),
-        subject: guest === undefined ? null : toGuestSubject(guest),
-      };
-    },
-  );
+  return checks.flatMap(({ verdict, message, notes = [], ranked_findings: ranked }, index) => {
+    if (ranked !== undefined) return ranked;
+    if (verdict === 'ready') return sentenceFindings(unrankedWarning, notes);
+    if (checks.length === 1) return sentenceFindings('later', message === null ? [] : [message]);
+    const guest = guests[index];
+    const finding = (verdict === 'skipped' ? messages.skipped : messages.refused).finding();
+    return {
+      ...explain(finding, message ?? ''),
+      subject: guest === undefined ? null : toGuestSubject(guest),
+    };
+  });
 }

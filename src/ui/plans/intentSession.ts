@@ -5,6 +5,7 @@ import type { IntentDiff } from '../../contract/intent/diff.ts';
 import { documentToDiffs, type IntentDocument } from '../../contract/intent/intentDocument.ts';
 import type { PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
 import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
+import { risksIn } from '../../contract/operate/risks.ts';
 import { clusterDisplayName, clusterNameByKey } from '../../domain/fleet/clusterNames.ts';
 import type { ClusterEntry } from '../../domain/fleet/fleetModel.ts';
 import type { IntentApi } from '../changes/intentApi.ts';
@@ -292,6 +293,7 @@ export class IntentSession implements Disposable {
       runUuid,
       diffs: withSecretValues(this.#diffsOf(storedPlan.document), secrets),
       planHash: storedPlan.plan.plan_hash,
+      acceptedRisks: risksIn(storedPlan.plan.verdicts.flatMap(({ ranked_findings: shown = [] }) => shown)),
     };
     this.#storedPlan = { ...storedPlan, applyState: 'sending' };
     // Record the run before sending it, so that it can be found after a window reload.

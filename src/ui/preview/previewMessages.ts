@@ -10,6 +10,7 @@ export const previewMessages = defineMessages('preview', {
   showDetails: 'Show Details',
   continuesInDetails: 'Select Show Details to read the rest.',
   continuesOnPage: 'The next page shows all consequences, before anything changes.',
+  acceptRisks: 'Accept {count:Risk|Risks} and {action}',
   cancel: 'Cancel',
   question: '{action}?',
   typeName: 'Type {name} to confirm.',

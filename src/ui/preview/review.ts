@@ -1,3 +1,5 @@
+import type { Finding } from '../../contract/operate/finding.ts';
+import { risksIn } from '../../contract/operate/risks.ts';
 import type { ChangePreview, ConfirmationBlock } from '../../contract/pages/changePreview.ts';
 import { previewMessages as messages } from './previewMessages.ts';
 import { losesData } from './toPreview.ts';
@@ -20,6 +22,12 @@ export interface Review {
   readonly isExpanded?: boolean;
   /** Set if confirming loses nothing yet, because the change needs a further step. */
   readonly isPreliminary?: boolean;
+}
+
+/** Returns the label of the button that confirms a change. It says so if that also accepts risks. */
+export function confirmButton(action: string, findings: readonly Finding[] = []): string {
+  const count = risksIn(findings).length;
+  return count === 0 ? action : messages.acceptRisks({ count, action });
 }
 
 /** Returns the block of a review. `alternatives` are accepted besides its name. */

@@ -40,7 +40,7 @@ export function losesData({ headline, facts }: ChangePreview): boolean {
   return [headline, ...facts].some((fact) => fact?.tone === 'loss');
 }
 
-/** Merges equal findings, and lays them out with the worst first. A loss or an outage is never collapsed. */
+/** Merges equal findings, and lays them out with the worst first. A loss, an outage or a risk is never collapsed. */
 export function toPreview(findings: readonly Finding[], options: PreviewOptions = {}): ChangePreview {
   const titled = options.vmids ?? onlyGuest(findings);
   const merged = [...groupBy(worstFirst(findings), findingKey).values()].flatMap((group) => {
@@ -49,7 +49,10 @@ export function toPreview(findings: readonly Finding[], options: PreviewOptions 
   });
   const first = merged[0]?.finding.rank === 'information' ? undefined : merged[0];
   const others = merged.slice(first === undefined ? 0 : 1);
-  const shownCount = Math.max(maxFacts, others.filter(({ finding }) => isSevere(finding)).length);
+  const shownCount = Math.max(
+    maxFacts,
+    others.findLastIndex(({ finding }) => isSevere(finding) || finding.risk !== undefined) + 1,
+  );
   const hidden = others.slice(shownCount);
   const sentences = [
     ...worstFirst(findings).flatMap(({ explanation }) => explanation ?? []),

@@ -110,7 +110,7 @@ describe('proxbox', function () {
     await exits(incomplete, 'start scratch');
   });
 
-  it('warns before it stops a guest whose disk is gone', async () => {
+  it('refuses to stop a guest whose disk is gone', async () => {
     await exits(ok, 'shutdown 110 --dry-run');
     const { volumes } = service.simulator.world.cluster('lab').world;
     for (const volume of volumes.listByGuest(110)) if (volume.content === 'images') volumes.free(volume);
@@ -125,16 +125,14 @@ describe('proxbox', function () {
         (await exits(blocked, line)).stdout.split('\n').some((text) => warning.test(text)),
         line,
       );
-    assert.ok((await exits(failed, 'stop 110')).stderr.split('\n').some((text) => warning.test(text)));
+    assert.ok((await exits(blocked, 'stop 110 --yes')).stderr.split('\n').some((text) => warning.test(text)));
   });
 
   it('does not call a stop safe beside a guest that could not start again', async () => {
     const line = 'ok-to-stop pve2 --ignore-guests';
-    const headline = async () => (await exits(ok, line)).stdout.split('\n')[0];
-    assert.equal(await headline(), operatorMessages.safe({ node: 'pve2' }));
+    await exits(ok, line);
     guest(110).config.set('ide2', 'local:iso/gone.iso,media=cdrom');
-    await eventually(headline, (text) => text === operatorMessages.safeForCluster({ node: 'pve2' }));
-    assert.equal((await json(line)).verdict, 'safe');
+    assert.equal(JSON.parse((await exits(blocked, `${line} --json`)).stdout).verdict, 'unsafe');
   });
 
   it('allows stopping a node only while it is drained', async () => {

@@ -162,7 +162,7 @@ describe('the aggregator that windows share', () => {
           20,
         ),
       /** The reloads that the process has logged since this window joined. */
-      reloads: (): { changed: string[]; guards: { strict: boolean } }[] =>
+      reloads: (): { changed: string[] }[] =>
         log
           .filter((line) => line.endsWith('}'))
           .map((line) => JSON.parse(line.slice(line.indexOf('{'))).data)
@@ -336,19 +336,23 @@ describe('the aggregator that windows share', () => {
     assert.equal(pids.size, 1);
   });
 
-  /** Returns what the process has reloaded up to a change of the guards, which marks the end. */
+  /** Returns what the process has reloaded up to a change of the sessions, which marks the end. */
   async function reloadsUntilNow(
     window: Window,
     settings: Partial<AggregatorConfigInput>,
     hasOutdatedSecrets = false,
   ) {
     await openWindow(
-      { ...settings, guards: { strict: true } },
+      { ...settings, sessions: { idleHours: 7 } },
       undefined,
       undefined,
       hasOutdatedSecrets,
     ).attached();
-    await waitUntil('a reload', () => window.reloads().some(({ guards }) => guards.strict), waitMs);
+    await waitUntil(
+      'a reload',
+      () => window.reloads().some(({ changed }) => changed.includes('sessions')),
+      waitMs,
+    );
     return window.reloads().flatMap(({ changed }) => changed);
   }
 
@@ -418,22 +422,6 @@ describe('the aggregator that windows share', () => {
     const { pid } = await valid.attached();
     await assert.rejects(openWindow({ thresholds: { backupAgeHours: -1 } }).intent.me(), /backupAgeHours/);
     assert.equal((await valid.attached()).pid, pid);
-  });
-
-  it('keeps strict guards while one window wants them, and until its run has ended', async () => {
-    const lenient = openWindow({ guards: { strict: false } });
-    await lenient.attached();
-    const strict = openWindow({ guards: { strict: true } });
-    await strict.attached();
-    await openWindow({ guards: { strict: false } }).attached();
-    const finishRun = await holdRun(strict);
-    strict.close();
-    await openWindow().attached();
-    const history = () => lenient.reloads().map(({ guards }) => guards.strict);
-    assert.deepEqual(history(), [true]);
-    await finishRun();
-    await waitUntil('the guards to follow the remaining windows', () => history().length > 1, waitMs);
-    assert.deepEqual(history(), [true, false]);
   });
 
   it('finishes a run after its last window has closed, and admits a new window meanwhile', async () => {

@@ -399,7 +399,7 @@ describe('the preview of consequences', () => {
     assert.equal(countVerdicts(verdicts).warnings, warnings.length);
   });
 
-  it('is printed by the command line, where a warning fails only a dry run', async () => {
+  it('is printed by the command line, where a warning fails a dry run and needs a confirmation', async () => {
     setJobs({ pool: 'infra' });
     const env = { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira };
     const cli = (line: string) =>
@@ -408,7 +408,8 @@ describe('the preview of consequences', () => {
     assert.equal(world().guests.get(1061)?.pool, 'infra');
     assert.equal((await cli('migrate 1064 --target px-99 --dry-run')).code, exitCodes.blocked);
     setJobs({ node: 'px-04' });
-    const { code, stderr } = await cli('migrate 1064 --target px-05');
+    assert.equal((await cli('migrate 1064 --target px-05')).code, exitCodes.failed);
+    const { code, stderr } = await cli('migrate 1064 --target px-05 --yes');
     assert.equal(code, exitCodes.ok);
     assert.match(stderr, messagePattern(messages.losesLastJob));
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { effectMessages } from '../../../src/aggregator/changes/checks/findings/findingMessages.ts';
 import { runOperatorCommandLine } from '../../../src/cli/operator/operatorCommands.ts';
 import { operations } from '../../../src/contract/operate/operations.ts';
-import { operationCommandMessages } from '../../../src/ui/flows/operations/operationCommandMessages.ts';
+import { previewMessages } from '../../../src/ui/preview/previewMessages.ts';
 import { countDialogLines, dialogLines, maxDialogLines } from '../../../src/ui/preview/previewText.ts';
 import { countWords } from '../../support/countWords.ts';
 import { type FlowHarness, openFlows } from '../../support/flows/flowHarness.ts';
@@ -107,6 +107,6 @@ describe('the confirmations of the flows', () => {
     const prompts = await flows.run('node.reboot', 'node:main.lab/pve1', null);
     const { preview, button, name } = prompts[0]?.review ?? assert.fail('no preview');
     assert.deepEqual([prompts.length, name, preview.headline?.tone], [1, 'pve1', 'warning']);
-    assert.match(button, messagePattern(operationCommandMessages.acceptRisks));
+    assert.match(button, messagePattern(previewMessages.acceptRisks));
   });
 });

@@ -48,7 +48,6 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isFirst: boo
       ...(await filteringTokens(site)),
     ];
     const permittedWith: string[] = [];
-    await setStrict(site, false);
     for (const [title, apply] of withholdings) {
       const restore = apply();
       const fault = await findFault(site, scenario, /^token without| forbidden$/.test(title));
@@ -65,26 +64,20 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isFirst: boo
   });
 }
 
-/**
- * Only a missing privilege may turn a refusal into a warning that names it, and never with `guards.strict`. That
- * setting only adds refusals, so an attempt is repeated with it only if it was permitted.
- */
+/** Only a missing privilege may turn a refusal into a warning, which names it. `risks.slow.test.ts` checks its acceptance. */
 async function findFault(
   site: RefusalSite,
   { attempt }: RefusalScenario,
   lacksPrivilege: boolean,
 ): Promise<string | null> {
-  const { code, warnings = [] } = await attempt(site);
-  if (code !== null) return null;
+  const answer = await attempt(site);
+  if (answer.code !== null) return null;
   if (!lacksPrivilege) return 'unread';
-  if (!warnings.some((text) => messagePattern(guardMessages.checkNeeds).test(text))) return 'no warning';
-  await setStrict(site, true);
-  const strict = await attempt(site);
-  await setStrict(site, false);
-  return strict.code === null ? 'strict' : null;
+  return namesPrivilege(answer) ? null : 'no warning';
 }
 
-const setStrict = (site: RefusalSite, strict: boolean) => site.configure({ guards: { strict } });
+const namesPrivilege = ({ warnings = [] }: Answer): boolean =>
+  warnings.some((text) => messagePattern(guardMessages.checkNeeds).test(text));
 
 /** Runs a test on a scenario's staged site. */
 export async function withSite(
@@ -94,8 +87,6 @@ export async function withSite(
   const site = new RefusalSite(scenario.site);
   try {
     await perform(site, scenario.prepare ?? []);
-    // Strict guards must permit every harmless case, unless the token is limited to a pool.
-    site.config.guards ??= { strict: !site.config.clusters[0]?.onlyMyGuests };
     await site.start();
     await site.run(jumpMs);
     await enableWrites(site);
@@ -111,6 +102,8 @@ async function expectPermitted(site: RefusalSite, { attempt }: RefusalScenario):
   site.forgetResponses();
   const answer = await attempt(site);
   assert.ok(answer.code === null, `the harmless case was ${describeAnswer(answer)}`);
+  // The setup's token can make every check.
+  if (site.permissions === null) assert.ok(!namesPrivilege(answer), answer.warnings?.join(' '));
   return site.degrader.answeredPaths;
 }
 

@@ -23,7 +23,6 @@ export class SecondAggregator {
   readonly actor = actorNamed('colleague');
   /** The paths of the writes that are in flight. */
   readonly sending = new Set<string>();
-  enforcesNodeSafety = true;
   readonly #environment: Environment;
   #runCount = 0;
 
@@ -50,7 +49,7 @@ export class SecondAggregator {
       owner: 'second',
       clusters: [this.cluster],
       taskPollMs: 2_000,
-      settings: async () => settingsWith({ enforcesNodeSafety: this.enforcesNodeSafety }),
+      settings: async () => settingsWith({}),
       hasAnyPermission: async () => true,
     });
   }

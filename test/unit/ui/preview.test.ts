@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { reviewLines } from '../../../src/cli/terminalPreview.ts';
 import type { Finding, FindingSubject } from '../../../src/contract/operate/finding.ts';
 import { ConfirmationPages } from '../../../src/ui/flows/confirmationPages.ts';
-import { stepFindings } from '../../../src/ui/operations/stepChecks.ts';
 import { summaryLines } from '../../../src/ui/preview/previewText.ts';
 import { confirmationBlock, type Review } from '../../../src/ui/preview/review.ts';
 import { toPreview } from '../../../src/ui/preview/toPreview.ts';
@@ -80,11 +79,10 @@ describe('the preview of a change', () => {
     );
   });
 
-  it('collapses no note of an older server, which may be a loss', () => {
-    const notes = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
-    const check = { verdict: 'ready', reason: null, message: null, notes, stop_risk: 'loses_data' } as const;
-    const preview = toPreview(stepFindings([check]));
-    assert.deepEqual([summaryLines(preview), preview.headline?.tone], [notes, 'loss']);
+  it('collapses no risk, even of a low rank', () => {
+    const [first = assert.fail(), ...others] = many('weakens_protection', 8);
+    const preview = toPreview([...others, { ...first, risk: 'unchecked' }]);
+    assert.equal(preview.facts.length, 7);
   });
 
   it('has a red button only for a loss that confirming causes', () => {

@@ -12,7 +12,6 @@ const endTexts = {
   selfApprovalEnabled: null,
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
-  unsafeNodeOutage: null,
   testCopyRunning: messages.testCopyEnded,
 } as const satisfies Record<keyof typeof noticeKinds, unknown>;
 

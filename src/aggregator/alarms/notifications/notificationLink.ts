@@ -34,7 +34,6 @@ function pageOf(alarm: FleetAlarm): string {
     case 'rollingUpdateEnded':
       return `${linkedPages.rollingUpdate}?id=${subjectId}`;
     case 'selfApprovalEnabled':
-    case 'unsafeNodeOutage':
     case 'testCopyRunning':
       return linkedPages.activity;
     default:

@@ -112,11 +112,6 @@ export const notificationTextMessages = defineMessages('notificationText', {
   rollingStartedBy: '{actor} started the run.',
   rollingProgress: '{done} of {total} {total:node was|nodes were} completed.',
   rollingNextStep: 'Open the rolling update, and review its result.',
-  unsafeReboot: '{actor} requested an unsafe reboot of {node}',
-  unsafeShutdown: '{actor} requested an unsafe shutdown of {node}',
-  unsafeOutageSent: 'The request was sent to Proxmox.',
-  unsafeOutageNextStep:
-    'Check the cluster. To refuse such requests, add "enforceNodeSafety: true" to the configuration.',
 
   testSummary: 'Test notification from the Proxbox aggregator',
   testExplanation: 'The notification channel {name} is working.',

@@ -9,6 +9,7 @@ import type { ActiveMigration } from '../../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveEndpoint, PveParams } from '../../../pve/pveClient.ts';
 import type { SavedCluster, VanishedGuests } from '../../collect/backups/backupInventory.ts';
 import type { StoredEvidence } from '../../collect/backups/storedEvidence.ts';
+import { type StaticAddressIndex } from '../../collect/guests/staticAddressIndex.ts';
 import type { StartMonitor } from '../../collect/startMonitor.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { GuestMove, RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';
@@ -102,6 +103,8 @@ export interface ClusterApi {
   knownReplication?(): ClusterReplication | undefined;
   /** Has the collector read the stored timelines again, and check the backups and the lost guests against them. */
   reloadOwners?(): void;
+  /** Returns the static addresses of the guests, as last read. */
+  staticAddresses?(): StaticAddressIndex | undefined;
   /** Returns the monitoring of the guests' starts. */
   startMonitor?(): StartMonitor | undefined;
   /** Returns whether the backup server behind a storage has a prune job for it; `null` if that is unknown. */
@@ -123,8 +126,6 @@ export interface ClusterApi {
   readonly canView?: ((cluster: string) => boolean) | undefined;
   /** Set if `root` will make the change, so that the token needs no right to. Collects the checks that it cannot make. */
   readonly forRoot?: { readonly unchecked: ExplainedFinding[] };
-  /** Returns `guards.strict` of the configuration. Default: off. */
-  hasStrictGuards?(): boolean;
   /** Collects the findings of the rules that could not check one change. */
   readonly unchecked?: ExplainedFinding[];
   /** Whether the token is deliberately limited to some guests, so that it cannot read quorum, HA or others' tasks. */

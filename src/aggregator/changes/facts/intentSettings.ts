@@ -19,8 +19,6 @@ export interface IntentSettings {
   readonly trustedNetBoxActors?: readonly string[] | undefined;
   /** The people who have used single sign-on, for the two-person rule. Default: none. */
   readonly people?: readonly Person[];
-  /** `enforceNodeSafety` of the configuration. Default: off. */
-  readonly enforcesNodeSafety?: boolean;
   readonly warnPlaintextPassword: boolean;
   /** Days after which an open approval request expires. */
   readonly requestTtlDays: number;

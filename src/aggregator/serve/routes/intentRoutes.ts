@@ -93,6 +93,7 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
         runUuid,
         diffs,
         planHash: body.plan_hash ?? null,
+        acceptedRisks: body.accept_risks,
       });
       if (query.wait === 'false') {
         if (started.run.state === 'running') reply.code(202);

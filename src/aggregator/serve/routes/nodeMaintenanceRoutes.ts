@@ -52,6 +52,9 @@ interface Target {
   readonly node: string;
 }
 
+const toConcerns = (findings: readonly ExplainedFinding[]): Concern[] =>
+  explanationsOf(findings).map((text) => ({ certain: true, text }));
+
 /** Registers the routes that a script calls before it powers a node off, and after the node is back. */
 export function registerNodeMaintenanceRoutes(
   registrar: RouteRegistrar,
@@ -108,22 +111,14 @@ export function registerNodeMaintenanceRoutes(
     );
   };
 
-  /** Guests that freeze on other nodes are a reason not to stop. The node's own HA guests only get a warning. */
-  const readUserConcerns = async ({
-    cluster,
-    node,
-  }: Target): Promise<{ concerns: Concern[]; warnings: string[] }> => {
+  const readUserConcerns = async ({ cluster, node }: Target): Promise<Concern[]> => {
     const api = options.clusters.find(({ key }) => key === cluster)?.api;
-    if (api === undefined) return { concerns: [], warnings: [] };
-    const probe = new ClusterProbe(api);
+    if (api === undefined) return [];
     try {
-      const texts = explanationsOf(await nodeUserWarnings(probe, node, true));
-      return (await nodeUserWarnings(probe, node, false)).length > 0
-        ? { concerns: texts.map((text) => ({ certain: true, text })), warnings: [] }
-        : { concerns: [], warnings: texts };
+      return toConcerns(await nodeUserWarnings(new ClusterProbe(api), node, true));
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
-      return { concerns: [{ certain: false, text: error.message }], warnings: [] };
+      return [{ certain: false, text: error.message }];
     }
   };
 
@@ -138,17 +133,7 @@ export function registerNodeMaintenanceRoutes(
       readStopWarnings(params, entry),
       readUserConcerns(params),
     ]);
-    const losses = stopWarnings.flatMap(({ explanation: text, rank }) =>
-      rank === 'loses_data' ? { certain: true, text } : [],
-    );
-    const warnings = stopWarnings.flatMap(({ explanation, rank }) =>
-      rank === 'loses_data' ? [] : explanation,
-    );
-    warnings.push(...users.warnings);
-    return {
-      ...judgeNodeStop([...losses, ...risks, ...users.concerns, ...guests]),
-      ...(warnings.length > 0 && { warnings }),
-    };
+    return judgeNodeStop([...toConcerns(stopWarnings), ...risks, ...users, ...guests]);
   });
 
   const polledGuests = (entry: ClusterEntry): PolledGuests | null => {

@@ -1,5 +1,4 @@
 import type { Kysely } from 'kysely';
-import { compileOnce, type Parameter } from '../database/compileOnce.ts';
 import type { IntentRunItemRow, StoreSchema } from '../database/schema.ts';
 
 /** Coordinates the reboots and shutdowns of a cluster's nodes across all processes that share the store. */
@@ -17,13 +16,6 @@ export function outageClaims(db: Kysely<StoreSchema>) {
     .innerJoin('intent_runs as run', 'run.run_uuid', 'claim.run_uuid')
     .selectAll('item')
     .select(['claim.cluster', 'run.actor']);
-  const selectSince = compileOnce((parameter: Parameter<number>) =>
-    steps.where(
-      'item.started_at_ms',
-      '>=',
-      parameter((sinceMs) => sinceMs),
-    ),
-  );
   return {
     /** Returns the number of a cluster's latest claim, or 0. */
     async lastOutageSeq(cluster: string): Promise<number> {
@@ -47,8 +39,5 @@ export function outageClaims(db: Kysely<StoreSchema>) {
 
     listActiveOutages: (cluster: string): Promise<OutageStep[]> =>
       steps.where('claim.cluster', '=', cluster).where('item.ended_at_ms', 'is', null).execute(),
-
-    /** Returns the steps of all clusters that have started since a given time. */
-    listOutagesSince: async (sinceMs: number): Promise<OutageStep[]> => (await selectSince(db, sinceMs)).rows,
   };
 }

@@ -28,8 +28,9 @@ import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { actionMessagesOf, dataLossWarning } from '../../../ui/changes/requestActions.ts';
 import { requestGuestLabel } from '../../../ui/changes/requestGuestLabel.ts';
 import { approvalCommandMessages } from '../../../ui/flows/approvals/approvalCommandMessages.ts';
-import { targetOf } from '../../../ui/flows/approvals/requestExecution.ts';
+import { approvalOf, targetOf } from '../../../ui/flows/approvals/requestExecution.ts';
 import { retentionRows } from '../../../ui/text/retentionText.ts';
+import { type RiskOptions, withAcceptRisk } from '../../acceptRisk.ts';
 import { CommandError, printLines, printNotes, UnknownAnswerError } from '../../commandLine.ts';
 import { confirm, showsPreviews } from '../../confirm.ts';
 import { exitCodes } from '../../exitCodes.ts';
@@ -79,16 +80,19 @@ export const rejectCommand = defineCommand<{ readonly reason: string }>(
 );
 
 export const approveCommand = defineCommand(
-  (command) => command.argument('<ID>').option('--confirm <VMID>', messages.confirmOption()),
+  (command) => withAcceptRisk(command).argument('<ID>').option('--confirm <VMID>', messages.confirmOption()),
   async (server, [id = ''], options) => {
     const request = await confirmDecision(server, id, 'approve', options);
-    printRequest(options, await server.approveRequest(request.id, targetOf(request)));
+    printRequest(options, await approve(server, request, options));
     return exitCodes.ok;
   },
 );
 
 export const executeCommand = defineCommand<{ readonly confirm?: string }>(
-  (command) => withSelfApprove(command.argument('<ID>').option('--confirm <NAME>', messages.confirmOption())),
+  (command) =>
+    withSelfApprove(
+      withAcceptRisk(command).argument('<ID>').option('--confirm <NAME>', messages.confirmOption()),
+    ),
   async (server, [id = ''], options) => {
     const current = await server.approvalRequest(parseId(id));
     const isOwnPending = current.state === 'pending' && current.requested_by === (await server.me()).actor;
@@ -96,7 +100,7 @@ export const executeCommand = defineCommand<{ readonly confirm?: string }>(
     const isScripted = options.confirm !== undefined && options.selfApprove === undefined;
     if (isOwnPending && !isScripted && (await finishesAtOnce(server, current.cluster ?? '', options))) {
       await confirmDecision(server, id, 'execute', options, 'approve');
-      return printExecution(options, await approveAndExecute(server, current));
+      return printExecution(options, await approveAndExecute(server, current, options));
     }
     const request = await confirmDecision(server, id, 'execute', options);
     return printExecution(options, await execute(server, request));
@@ -163,7 +167,7 @@ export async function finishRequest(
   try {
     await confirmDecision(server, String(id), 'execute', { selfApprove }, 'approve');
     isConfirmed = true;
-    return await approveAndExecute(server, request);
+    return await approveAndExecute(server, request, options);
   } catch (error) {
     const isRefused = error instanceof CommandError || error instanceof ServerRejectionError;
     // The execution may have started.
@@ -189,9 +193,22 @@ function asksToKeep(id: number, reason: string): Promise<boolean> {
 async function approveAndExecute(
   server: ServerConnection,
   request: ApprovalRequest,
+  options: RiskOptions = {},
 ): Promise<ApprovalRequest> {
-  if (request.state === 'pending') await server.approveRequest(request.id, targetOf(request));
+  if (request.state === 'pending') await approve(server, request, options);
   return execute(server, request);
+}
+
+/** The typed confirmation follows the list of the missing checks, so it accepts those. */
+function approve(
+  server: ServerConnection,
+  request: ApprovalRequest,
+  { acceptRisk = [] }: RiskOptions,
+): Promise<ApprovalRequest> {
+  return server.approveRequest(
+    request.id,
+    approvalOf(request, [...new Set([...acceptRisk, 'unchecked' as const])]),
+  );
 }
 
 /** Prints the result of an execution, and returns its exit code. */

@@ -2,6 +2,7 @@ import { formatUtc } from '../../../base/formatTime.ts';
 import type { RetentionPreview } from '../../../contract/intent/jobChange.ts';
 import { validateRetention } from '../../../contract/operate/retention.ts';
 import { previewJobChange, retentionStep } from '../../../ui/operations/jobChanges.ts';
+import { withAcceptRisk } from '../../acceptRisk.ts';
 import { UsageError } from '../../commandLine.ts';
 import { exitCodes } from '../../exitCodes.ts';
 import { defineCommand, withRunOptions, withSelfApprove } from '../common/operatorCommand.ts';
@@ -22,7 +23,7 @@ interface Options {
 /** The command that previews and changes the retention of a backup job. */
 export const setRetentionCommand = defineCommand<Options>(
   (command) =>
-    withSelfApprove(withRunOptions(command))
+    withSelfApprove(withRunOptions(withAcceptRisk(command)))
       .argument('<JOB>')
       .argument('[RETENTION]', messages.retentionArgument())
       .option('--enable', messages.enableJobOption())

@@ -1,6 +1,7 @@
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { routes } from '../../../contract/fleet/routes.ts';
 import { planJobRun } from '../../../ui/backups/planJobRun.ts';
+import { withAcceptRisk } from '../../acceptRisk.ts';
 import { CommandError } from '../../commandLine.ts';
 import { defineCommand, withRunOptions } from '../common/operatorCommand.ts';
 import { operatorMessages as messages } from '../common/operatorMessages.ts';
@@ -18,7 +19,7 @@ const refusals = {
 
 /** Backs up the guests of a job, as its Run Now button does. */
 export const runBackupJobCommand = defineCommand(
-  (command) => withRunOptions(command).argument('<JOB>', messages.jobArgument()),
+  (command) => withRunOptions(withAcceptRisk(command)).argument('<JOB>', messages.jobArgument()),
   async (server, [name = ''], given) => {
     const backups = await server.call(routes.fleetBackups, {
       query: { cluster: given.cluster },

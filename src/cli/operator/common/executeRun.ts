@@ -5,6 +5,7 @@ import { joinSentences } from '../../../base/text.ts';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import { intentRoutes } from '../../../contract/intent/intentRoutes.ts';
 import { type IntentRun, runSchema } from '../../../contract/intent/run.ts';
+import { riskNotAccepted } from '../../../contract/operate/risks.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { itemLabel, operationName } from '../../../ui/changes/operationText.ts';
 import { formatGuestLabel } from '../../../ui/changes/planText.ts';
@@ -92,6 +93,8 @@ export async function executeRun(
   ]);
   if (run.results.some(({ status, outcome }) => status === 'outcome_unknown' || outcome === 'unknown'))
     return exitCodes.unknown;
+  if (run.results.length > 0 && run.results.every(({ reason }) => reason === riskNotAccepted))
+    return exitCodes.blocked;
   const hasSucceeded =
     (run.overall === 'succeeded' || run.overall === 'no_op') && run.results.every(isItemSuccessful);
   return hasSucceeded ? exitCodes.ok : exitCodes.incomplete;

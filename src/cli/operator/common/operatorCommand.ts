@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { toSentence } from '../../../base/text.ts';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
+import type { RiskOptions } from '../../acceptRisk.ts';
 import { cliHelpMessages } from '../../cliHelpMessages.ts';
 import { CommandError, collect, createCommand, parseOptions, UsageError } from '../../commandLine.ts';
 import { exitCodes } from '../../exitCodes.ts';
@@ -29,7 +30,7 @@ export interface CommandEntry extends CommandHeading {
   load(): Promise<OperatorCommand>;
 }
 
-export interface CommonOptions extends ServerOptions {
+export interface CommonOptions extends ServerOptions, RiskOptions {
   readonly json?: true;
   readonly cluster?: string;
   readonly yes?: true;

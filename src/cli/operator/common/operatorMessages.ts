@@ -55,9 +55,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   replicationLog: 'show the log of a replication job',
   jobTargetOption: 'the target node of the job',
   remediesNotChecked: 'Some fixes could not be checked. {reason}',
-  outageRisksOption: 'continue despite the listed risks',
-  notShutDown: '{node} was not shut down. To accept these risks, add --accept-risks.',
-  notRebooted: '{node} was not rebooted. To accept these risks, add --accept-risks.',
+  outageRisksOption: 'accept the risks to quorum, Ceph and running migrations',
   addToHaEffect:
     'Without --state, each guest keeps its power state. A node with HA guests resets itself if it loses quorum.',
   recoverHa: 'recover guests from the HA error state',
@@ -294,7 +292,6 @@ export const operatorMessages = defineMessages('cliOperator', {
   readyWithWarnings: '{node} can be put in maintenance, with warnings.',
   notReady: '{node} is not ready for maintenance.',
   safe: 'It is safe to stop {node}.',
-  safeForCluster: 'The cluster can tolerate stopping {node}, but some of its guests may not start again.',
   unsafe: 'It is not safe to stop {node}.',
   verdictUnknown: 'The effect of stopping {node} is unknown.',
   guestsIgnored: 'The guests on the node were not checked.',

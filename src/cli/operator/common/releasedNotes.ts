@@ -1,6 +1,6 @@
 import { plainText } from '../../../base/text.ts';
 import type { OperationStep, StepCheck } from '../../../contract/operate/operationRoutes.ts';
-import { effectsOf, isOperationName } from '../../../contract/operate/operations.ts';
+import { obstacleMessages } from '../../../ha/localResources/obstacleMessages.ts';
 import {
   checkAllSteps,
   confirmsWithNotes,
@@ -28,23 +28,11 @@ export async function readStepNotes(
   return [...new Set(lines.map((line) => plainText(line, 600)))];
 }
 
-/** Returns whether steps would lose data, or are meant to stop a guest that could not start again. */
-export function isUnsafeStop(steps: readonly OperationStep[], checks: readonly StepCheck[]): boolean {
-  return steps.some(({ operation, options }, index) => {
-    const risk = checks[index]?.stop_risk;
-    const effects = isOperationName(operation) ? effectsOf(operation, options) : [];
-    return risk === 'loses_data' || (risk !== undefined && effects.some(({ kind }) => kind === 'stopGuest'));
-  });
-}
-
-/** Returns the checks of steps that can have warnings, or else `undefined`. A failed check must not prevent them. */
-export async function checkForWarnings(
-  server: StepChecker,
-  cluster: string,
-  steps: readonly OperationStep[],
-): Promise<StepCheck[] | undefined> {
-  if (!steps.some(mayHaveWarnings)) return undefined;
-  return checkAllSteps(server, cluster, steps).catch(() => undefined);
+/** Returns whether steps are meant to stop a guest that could not start again. */
+export function isUnsafeStop(checks: readonly StepCheck[]): boolean {
+  return checks.some(({ ranked_findings: findings = [] }) =>
+    findings.some(({ code }) => code === obstacleMessages.wouldStayDown.code),
+  );
 }
 
 /** Returns the notes that `--json` lists as `warnings`. */

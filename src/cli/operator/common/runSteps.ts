@@ -6,15 +6,24 @@ import {
   type OperationStep,
   operationRoutes,
   type RootCommand,
+  type StepCheck,
   toWireStep,
 } from '../../../contract/operate/operationRoutes.ts';
+import { operations } from '../../../contract/operate/operations.ts';
+import { accepting, type RiskKind, riskNotAccepted } from '../../../contract/operate/risks.ts';
 import { isWarning, previewLines } from '../../../ui/operations/consequenceText.ts';
 import { rootCommandLines, rootCommandReview } from '../../../ui/operations/rootCommandText.ts';
-import { areRanked, checkAllSteps, stepFindings } from '../../../ui/operations/stepChecks.ts';
+import {
+  acceptingShownRisks,
+  areRanked,
+  checkAllSteps,
+  stepFindings,
+} from '../../../ui/operations/stepChecks.ts';
 import { consequenceFindings } from '../../../ui/preview/releasedFindings.ts';
 import { toPreview } from '../../../ui/preview/toPreview.ts';
+import { reportOpenRisks } from '../../acceptRisk.ts';
 import { CommandError, printNotes } from '../../commandLine.ts';
-import { showsPreviews } from '../../confirm.ts';
+import { isInteractive, showsPreviews } from '../../confirm.ts';
 import { exitCodes } from '../../exitCodes.ts';
 import type { ServerConnection } from '../../serverConnection.ts';
 import { printPreview } from '../../terminalPreview.ts';
@@ -22,7 +31,7 @@ import { executeRun } from './executeRun.ts';
 import type { CommonOptions } from './operatorCommand.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { printResult } from './output.ts';
-import { checkForWarnings, isUnsafeStop, readStepNotes, warningsOf } from './releasedNotes.ts';
+import { isUnsafeStop, readStepNotes, warningsOf } from './releasedNotes.ts';
 
 /** The steps that the command of an operation would run. */
 export interface StepPlan {
@@ -35,25 +44,45 @@ export interface StepPlan {
   readonly estimate?: readonly string[];
   /** Whether `confirm` shows a preview on a terminal, which replaces the warnings and `notes`. */
   readonly hasPreview?: boolean;
-  /** Resolves to an exit code if the command ends without a run. @throws CommandError */
-  confirm(): Promise<number | null>;
+  /** The risks that an option of the command accepts, besides `--accept-risk`. */
+  readonly acceptedRisks?: readonly RiskKind[];
+  /** Resolves to an exit code if the command ends without a run. `checks` is `null` if they failed. @throws CommandError */
+  confirm(checks: readonly StepCheck[] | null): Promise<number | null>;
 }
 
 /** Checks, or confirms and runs, the steps of any operation. Returns the exit code. */
 export async function runSteps(
   server: ServerConnection,
-  plan: StepPlan,
+  planned: StepPlan,
   given: CommonOptions,
 ): Promise<number> {
+  const named = [...(given.acceptRisk ?? []), ...(planned.acceptedRisks ?? [])];
+  const plan = { ...planned, steps: planned.steps.map((step) => accepting(step, named)) };
   const { cluster, steps, concurrency, notes = [], estimate = [] } = plan;
   if (given.asRoot) return printRootCommand(server, plan, given);
   if (given.dryRun) return dryRun(server, plan, given);
+  // The run checks each step again, so a failed check must not prevent it.
+  const checks = steps.every(({ operation }) => operations[operation].isImmediate)
+    ? []
+    : await checkAllSteps(server, cluster, steps).catch(() => null);
+  const refused = (checks ?? []).filter(({ reason }) => reason === riskNotAccepted);
+  // A person who answers the confirmation has read that a check is missing.
+  const confirmed: RiskKind[] = given.yes === undefined && isInteractive() ? ['unchecked'] : [];
+  if (reportOpenRisks(stepFindings(refused), [...named, ...confirmed])) return exitCodes.blocked;
   if (plan.hasPreview !== true || !showsPreviews())
-    printNotes(...warningsOf(steps, await checkForWarnings(server, cluster, steps)), ...notes);
+    printNotes(
+      ...new Set([
+        ...warningsOf(steps, checks ?? []),
+        ...notes,
+        ...refused.flatMap((check) => check.notes ?? []),
+      ]),
+    );
   printNotes(...estimate);
   return (
-    (await plan.confirm()) ??
-    executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps, concurrency }))
+    (await plan.confirm(checks)) ??
+    executeRun(server, given, (runUuid) =>
+      server.operate(cluster, { runUuid, steps: acceptingShownRisks(steps, checks ?? []), concurrency }),
+    )
   );
 }
 
@@ -139,6 +168,8 @@ async function dryRun(server: ServerConnection, plan: StepPlan, given: CommonOpt
       lines.length === 0 ? [plan.notes ? messages.checksPassed() : messages.noConsequences()] : lines,
     );
   const isBlocked =
-    isUnsafeStop(steps, checks) || refusals.length > 0 || preview.consequences.some(isWarning);
+    (given.acceptRisk === undefined && isUnsafeStop(checks)) ||
+    refusals.length > 0 ||
+    preview.consequences.some(isWarning);
   return isBlocked ? exitCodes.blocked : exitCodes.ok;
 }

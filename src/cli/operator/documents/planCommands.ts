@@ -11,6 +11,7 @@ import { type IntentDiagnostic, parseIntent } from '../../../ui/documents/parseI
 import { neededSecrets, withSecretValues } from '../../../ui/plans/documentSecrets.ts';
 import { planDiagnostics, planWarnings } from '../../../ui/plans/planDiagnostics.ts';
 import { isWarningFinding, toPreview } from '../../../ui/preview/toPreview.ts';
+import { reportOpenRisks, withAcceptRisk } from '../../acceptRisk.ts';
 import { serverConnectionMessages } from '../../cliMessages.ts';
 import { CommandError, printLines, printNotes, UnknownAnswerError } from '../../commandLine.ts';
 import { confirm, showsPreviews } from '../../confirm.ts';
@@ -66,7 +67,7 @@ export const planCommand = defineCommand<PlanOptions & { readonly markdown?: tru
 
 export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
   (command) =>
-    withSelfApprove(withYes(command))
+    withSelfApprove(withAcceptRisk(withYes(command)))
       .option('--fail-on-warning', messages.failOnWarningOption())
       .addOption(failOnAdviceOption())
       .argument('<FILE>', messages.fileArgument()),
@@ -81,6 +82,9 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
     if (planHash === null)
       throw new CommandError(serverConnectionMessages.invalidReply({ server: server.origin }));
     printNotes(...planLines(plan, report.diffs));
+    const { acceptRisk: acceptedRisks } = options;
+    const applied = planFindings(plan.verdicts.filter(({ op }) => op !== 'delete'));
+    if (reportOpenRisks(applied, acceptedRisks)) return exitCodes.blocked;
     const diffs = withSecretValues(report.diffs, await readGuestSecrets(neededSecrets(plan, report.diffs)));
     const counts = countVerdicts(plan.verdicts);
     const isAtOnce = counts.delete > 0 && (await finishesAtOnce(server, cluster, options));
@@ -91,7 +95,7 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
     const code = await executeRun(
       server,
       options,
-      (runUuid) => server.apply(cluster, { runUuid, diffs, planHash }),
+      (runUuid) => server.apply(cluster, { runUuid, diffs, planHash, acceptedRisks }),
       {
         onEnd(run) {
           ended.run = run;

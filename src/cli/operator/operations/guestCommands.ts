@@ -1,7 +1,9 @@
 import { systemClock } from '../../../base/clock.ts';
 import type { GuestState } from '../../../contract/model/fleetQueries.ts';
 import { mayHaveConsequences } from '../../../contract/operate/consequences.ts';
+import type { StepCheck } from '../../../contract/operate/operationRoutes.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
+import { riskNotAccepted } from '../../../contract/operate/risks.ts';
 import { readServerProtection } from '../../../ui/flows/protection.ts';
 import { fetchPreview, needsConfirmation, previewLines } from '../../../ui/operations/consequenceText.ts';
 import { type GuestRowOperation, isHaOperation } from '../../../ui/operations/operationChecks.ts';
@@ -13,7 +15,7 @@ import {
 import { operationPreview, withOperationPreview } from '../../../ui/operations/operationPreview.ts';
 import { findRequiredRequest } from '../../../ui/operations/replicaRequest.ts';
 import { sortForRun } from '../../../ui/operations/runOrder.ts';
-import { checkAllSteps, confirmsWithNotes, mayHaveWarnings } from '../../../ui/operations/stepChecks.ts';
+import { confirmsWithNotes, mayHaveWarnings } from '../../../ui/operations/stepChecks.ts';
 import { CommandError, printNotes } from '../../commandLine.ts';
 import { confirm, showsPreviews } from '../../confirm.ts';
 import type { ServerConnection } from '../../serverConnection.ts';
@@ -37,28 +39,31 @@ export function planGuestSteps(
   const steps = ordered.map(({ vmid, name }) => ({ operation, vmid, name, options }));
   const reported = guests.map(({ kind, reportedStatus: status }) => ({ kind, status }));
   const impact = guestOperationImpact(operation, reported, options);
-  async function confirmSteps(): Promise<number | null> {
+  async function confirmSteps(checks: readonly StepCheck[] | null): Promise<number | null> {
     const request = await findRequiredRequest(server, operation, guests, options);
     if (request !== null)
       return (await import('../approvals/approvalCommands.ts')).requestInstead(server, request, given);
     const preview = await fetchPreview(server, cluster, steps);
     if (!showsPreviews()) printNotes(...previewLines(preview, Number.POSITIVE_INFINITY));
     const notes =
-      operation === 'add_to_ha' ? [messages.addToHaEffect()] : await readStepNotes(server, cluster, steps);
+      operation === 'add_to_ha'
+        ? [messages.addToHaEffect()]
+        : await readStepNotes(server, cluster, steps, checks ?? undefined);
     const level = await readServerProtection(server, cluster);
     const confirmation = operationConfirmation(operation, guests, cluster, level, {
       ...impact,
       ...(notes && { sideEffects: notes }),
-      // For the other commands, a warning adds no prompt, which would stop existing scripts.
-      hasWarnings: notes !== null || (isHa && needsConfirmation(operation, preview)),
+      hasWarnings:
+        notes !== null ||
+        needsConfirmation(operation, preview) ||
+        (checks ?? []).some(({ reason }) => reason === riskNotAccepted),
     });
     if (!showsPreviews()) {
       if (confirmation !== null) await confirm(confirmation, given);
       return null;
     }
-    const needsChecks = confirmation !== null || steps.some(mayHaveWarnings);
-    const checks = needsChecks ? await checkAllSteps(server, cluster, steps).catch(() => null) : [];
-    const checked = { operation, guests: ordered, impact, checks, consequences: preview };
+    const shown = confirmation !== null || steps.some(mayHaveWarnings) ? checks : [];
+    const checked = { operation, guests: ordered, impact, checks: shown, consequences: preview };
     const nowMs = systemClock.now();
     if (confirmation === null) printPreview(process.stderr, operationPreview(checked, nowMs));
     else await confirm(withOperationPreview(confirmation, checked, { nowMs }), given);

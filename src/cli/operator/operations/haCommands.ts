@@ -1,9 +1,11 @@
 import type { Command } from 'commander';
 import { longTimeoutMs } from '../../../client/apiCaller.ts';
 import { routes } from '../../../contract/fleet/routes.ts';
+import { accepting } from '../../../contract/operate/risks.ts';
 import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { haCommandMessages } from '../../../ui/flows/operations/haCommandMessages.ts';
 import { recoverySteps } from '../../../ui/operations/recovery.ts';
+import { withAcceptRisk } from '../../acceptRisk.ts';
 import { CommandError } from '../../commandLine.ts';
 import { confirm } from '../../confirm.ts';
 import { executeRun } from '../common/executeRun.ts';
@@ -12,7 +14,7 @@ import { operatorMessages as messages } from '../common/operatorMessages.ts';
 import { resolveGuests } from './guestCommands.ts';
 
 const withGuests = (command: Command): Command =>
-  withYes(withCluster(command)).argument('<GUEST...>', messages.guestArgument());
+  withAcceptRisk(withYes(withCluster(command))).argument('<GUEST...>', messages.guestArgument());
 
 /** Clears the HA error state of guests. */
 export const recoverHaCommand = defineCommand(withGuests, async (server, names, given) => {
@@ -29,6 +31,6 @@ export const recoverHaCommand = defineCommand(withGuests, async (server, names, 
   const title = haCommandMessages.recoverQuestion({ guests: guests.map(formatGuestLabel).join(', ') });
   await confirm({ kind: 'modal', title, detail: messages.recoverHaEffect(), button: '' }, given);
   // The steps would shut down a guest that another user has recovered during the prompt.
-  const steps = await readSteps();
+  const steps = (await readSteps()).map((step) => accepting(step, given.acceptRisk));
   return executeRun(server, given, (runUuid) => server.operate(cluster, { runUuid, steps }));
 });

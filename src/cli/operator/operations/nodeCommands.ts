@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { drainPlanSchema } from '../../../contract/operate/drain.ts';
 import { toWireStep } from '../../../contract/operate/operationRoutes.ts';
+import { accepting } from '../../../contract/operate/risks.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { withPreview } from '../../../ui/changes/applyConfirmation.ts';
 import { operationCommandMessages } from '../../../ui/flows/operations/operationCommandMessages.ts';
@@ -9,6 +10,7 @@ import {
   cutOffUsers,
   drainLines,
   drainPreview,
+  drainRisks,
   drainSteps,
   drainSummary,
   isShutDown,
@@ -19,6 +21,7 @@ import {
 } from '../../../ui/operations/drainText.ts';
 import { nodeConfirmation } from '../../../ui/operations/operationConfirmation.ts';
 import { returnLines } from '../../../ui/operations/returnText.ts';
+import { reportOpenRisks, withAcceptRisk } from '../../acceptRisk.ts';
 import { printNotes } from '../../commandLine.ts';
 import { confirm, showsPreviews } from '../../confirm.ts';
 import { exitCodes } from '../../exitCodes.ts';
@@ -34,7 +37,9 @@ import { clusterOfNodes, readGuests } from '../common/targets.ts';
 /** The commands that drain a node and bring its guests back. */
 
 const withNode = (command: Command): Command =>
-  withYes(withCluster(command)).argument('<NODE>').option('--dry-run', messages.dryRunOption());
+  withAcceptRisk(withYes(withCluster(command)))
+    .argument('<NODE>')
+    .option('--dry-run', messages.dryRunOption());
 
 export const drainCommand = defineCommand<{
   readonly allowShutdown?: string;
@@ -55,7 +60,7 @@ export const drainCommand = defineCommand<{
       allowed,
       options.acceptRisks ? undecidedSteps(plan).map(({ vmid }) => vmid) : [],
       options.stopUsers,
-    );
+    ).map((step) => accepting(step, options.acceptRisk));
     const shown = withStoppedUsers(plan, steps);
     const preview = drainPreview(shown, steps);
     const lines = drainLines(shown);
@@ -75,6 +80,8 @@ export const drainCommand = defineCommand<{
       printNotes(rollingCliMessages.consentRequired({ count: shutdowns.length, vmids: shutdowns.join() }));
       return exitCodes.blocked;
     }
+    // A drain that stopped halfway would leave some guests off for nothing.
+    if (reportOpenRisks(drainRisks(plan, steps), options.acceptRisk)) return exitCodes.blocked;
     const question = nodeConfirmation(operationCommandMessages.drainTitle({ node }), node);
     const button = operationCommandMessages.drainButton();
     await confirm(isPreviewed ? withPreview(question, { preview, button }) : question, options);
@@ -95,7 +102,7 @@ export const drainCommand = defineCommand<{
 
 export const returnCommand = defineCommand(withNode, async (server, [node = ''], options) => {
   const cluster = await clusterOfNodes(server, [node], options.cluster);
-  const steps = await server.returnSteps(cluster, node);
+  const steps = (await server.returnSteps(cluster, node)).map((step) => accepting(step, options.acceptRisk));
   const { guests } = await readGuests(server, '', cluster);
   const lines = returnLines(steps, (vmid) => guests.find((guest) => guest.vmid === vmid));
   lines.push(...previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY));

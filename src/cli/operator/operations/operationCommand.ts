@@ -3,6 +3,7 @@ import { isReplicaAction } from '../../../contract/intent/replicaActions.ts';
 import { declarationOf, isGuestOperation } from '../../../contract/operate/guest/guestOperations.ts';
 import { actsOn, type OperationName, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
+import { withAcceptRisk } from '../../acceptRisk.ts';
 import { UsageError } from '../../commandLine.ts';
 import {
   defineCommand,
@@ -18,7 +19,7 @@ import { addOperationFlags, readOperationFlags, requireValidOptions } from './op
 /** Creates the command of an operation from its declaration. */
 export function operationCommand(operation: OperationName): OperatorCommand {
   const isEdit = operation.startsWith('change_');
-  return defineCommand<OptionValues>(
+  return defineCommand<OptionValues & { readonly acceptRisks?: true }>(
     (command) => {
       addSubjectArgument(command, operation);
       addOperationFlags(command, operation, isEdit);
@@ -27,7 +28,7 @@ export function operationCommand(operation: OperationName): OperatorCommand {
       if (operation === 'create_backup_job')
         command.option('--auto-retention', messages.autoRetentionOption());
       if (operation === 'create_backup_job' || isReplicaAction(operation)) withSelfApprove(command);
-      return withRunOptions(command.option('--as-root', messages.asRootOption()));
+      return withRunOptions(withAcceptRisk(command).option('--as-root', messages.asRootOption()));
     },
     async (server, args, given) => {
       const { names, options } = readOperationFlags(operation, args, given);

@@ -1,17 +1,16 @@
 import { type OperationName, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
+import { risksIn } from '../../../contract/operate/risks.ts';
 import { withPreview } from '../../../ui/changes/applyConfirmation.ts';
 import { downloadLines } from '../../../ui/flows/downloads/downloadLines.ts';
 import { nodeShutdownEffects, powerOffPreview } from '../../../ui/operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../../ui/operations/operationConfirmation.ts';
-import { CommandError, printNotes } from '../../commandLine.ts';
-import { confirm, showsPreviews } from '../../confirm.ts';
-import { exitCodes } from '../../exitCodes.ts';
+import { canRun } from '../../../ui/operations/stepChecks.ts';
+import { CommandError } from '../../commandLine.ts';
+import { confirm } from '../../confirm.ts';
 import type { ServerConnection } from '../../serverConnection.ts';
-import { printPreview } from '../../terminalPreview.ts';
 import { confirmOnCluster } from '../common/confirmOnCluster.ts';
 import type { CommonOptions } from '../common/operatorCommand.ts';
-import { operatorMessages as messages } from '../common/operatorMessages.ts';
 import { fetchRootCommand, type StepPlan } from '../common/runSteps.ts';
 import { clusterOfNodes } from '../common/targets.ts';
 import { withModel } from '../common/withModel.ts';
@@ -41,7 +40,7 @@ export async function planNodeSteps(
   const { notes = [], risks = [] } = check ?? {};
   if (nodePower !== 'off')
     return { cluster, steps, notes, confirm: () => confirm(question, given).then(() => null) };
-  const isRefused = check?.verdict === 'refused' && risks.length === 0;
+  const isRefused = check?.verdict === 'refused' && !canRun(check);
   if (isRefused && !given.dryRun && !given.asRoot) throw new CommandError(check.message ?? '');
   const effects =
     isRefused || check?.verdict === 'skipped'
@@ -49,21 +48,18 @@ export async function planNodeSteps(
       : await withModel(server, cluster, (model, { id }) =>
           nodeShutdownEffects(model, id, node, operation, check?.risks),
         );
-  const accepted = given.acceptRisks ? [...new Set(risks.map(({ kind }) => kind))] : [];
   return {
     cluster,
-    steps: [{ operation, node, options: { accept_risks: accepted } }],
+    steps,
     notes: [...effects.lines, ...notes, ...risks.map(({ text }) => text)],
     hasPreview: true,
+    acceptedRisks: given.acceptRisks ? risksIn(risks.map(({ kind }) => ({ risk: kind }))) : [],
     async confirm() {
-      const preview = powerOffPreview(check, effects);
-      if (risks.length === 0 || given.acceptRisks) {
-        await confirm(withPreview(question, { preview, button: title }), given);
-        return null;
-      }
-      if (showsPreviews()) printPreview(process.stderr, preview, true);
-      printNotes((operation === 'shut_down_node' ? messages.notShutDown : messages.notRebooted)({ node }));
-      return exitCodes.blocked;
+      await confirm(
+        withPreview(question, { preview: powerOffPreview(check, effects), button: title }),
+        given,
+      );
+      return null;
     },
   };
 }

@@ -129,13 +129,10 @@ export const okToStopCommand = defineCommand<{
       result = await check().finally(() => showProgress(''));
     }
     const [code, headline] = verdicts[result.verdict];
-    const { verdict, warnings = [] } = result;
-    const hasWarnings = warnings.length > 0;
     printResult(options, { cluster: cluster ?? options.cluster ?? null, node, ...result }, () => [
-      (verdict === 'safe' && hasWarnings ? messages.safeForCluster : headline)({ node }),
-      ...warnings,
+      headline({ node }),
       ...result.reasons,
-      ...(options.ignoreGuests && !hasWarnings ? [messages.guestsIgnored()] : []),
+      ...(options.ignoreGuests ? [messages.guestsIgnored()] : []),
     ]);
     return code;
   },

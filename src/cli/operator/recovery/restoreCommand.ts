@@ -1,9 +1,11 @@
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import type { ListedBackup } from '../../../contract/operate/restore.ts';
 import { ownerVmidOf, withFormerBackups } from '../../../contract/operate/restore.ts';
+import { accepting } from '../../../contract/operate/risks.ts';
 import { formatGuestLabel } from '../../../ui/changes/planText.ts';
 import { addsToSummary } from '../../../ui/preview/toPreview.ts';
 import { restoreViewMessages } from '../../../ui/restore/restoreViewMessages.ts';
+import { withAcceptRisk } from '../../acceptRisk.ts';
 import { CommandError, printNotes } from '../../commandLine.ts';
 import { showsPreviews } from '../../confirm.ts';
 import { exitCodes } from '../../exitCodes.ts';
@@ -28,7 +30,7 @@ interface Options {
 /** Restores a backup to a free VMID. It never overwrites a guest. */
 export const restoreCommand = defineCommand<Options>(
   (command) =>
-    withYes(withCluster(command))
+    withAcceptRisk(withYes(withCluster(command)))
       .argument('<GUEST>', messages.guestArgument())
       .option('--backup <VOLUME>', messages.backupOption())
       .option('--vmid <VMID>', messages.vmidOption(), parseId)
@@ -88,7 +90,9 @@ export const restoreCommand = defineCommand<Options>(
       { operation: 'restore', vmid, node, options: { ...settings, storage: storage ?? undefined } },
       ...(options.start ? [{ operation: 'start', guest_from: 0, name: preview.name } as const] : []),
     ];
-    return executeRun(server, options, (runUuid) => server.operate(cluster, { runUuid, steps }));
+    return executeRun(server, options, (runUuid) =>
+      server.operate(cluster, { runUuid, steps: steps.map((step) => accepting(step, options.acceptRisk)) }),
+    );
   },
 );
 

@@ -170,9 +170,4 @@ export const noticeKinds = {
     description: 'A test restore has not been able to stop its copy for a minute.',
     severities: ['warning'],
   },
-  unsafeNodeOutage: {
-    name: 'Unsafe node outage',
-    description: 'A node was rebooted or shut down despite a risk to quorum or Ceph.',
-    severities: ['warning', 'critical'],
-  },
 } as const satisfies Record<string, KindDescription>;

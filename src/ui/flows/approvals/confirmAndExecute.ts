@@ -5,7 +5,9 @@ import type {
   RequestPreview,
   RequestSubject,
 } from '../../../contract/intent/approvalRequest.ts';
+import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { operations } from '../../../contract/operate/operations.ts';
+import { accepting, type RiskKind, risksIn } from '../../../contract/operate/risks.ts';
 import { isOpen } from '../../approvals/requestContent.ts';
 import { executeReview } from '../../approvals/requestReview.ts';
 import { formatGuestLabel } from '../../changes/planText.ts';
@@ -61,8 +63,10 @@ export async function executeConfirmed(
   try {
     if (!deepEqual(confirmedFacts(preview), confirmedFacts(request)))
       throw new UserFacingError(messages.changedSinceConfirmation({ guest: requestGuestLabel(request) }));
-    if (needsShutdown(preview)) await shutDown(context, access, request);
-    await startExecution(context, chosen);
+    const risks = risksIn(preview.ranked_findings);
+    // The user has confirmed the loss of the guest's disks, including one that only its process still holds.
+    if (needsShutdown(preview)) await shutDown(context, access, request, [...risks, 'data_loss']);
+    await startExecution(context, chosen, risks);
   } catch (error) {
     await withdraw(context, active, request.id);
     throw error;
@@ -95,12 +99,13 @@ async function shutDown(
   context: FlowContext,
   { connection, cluster }: ClusterAccess,
   guest: ApprovalRequest,
+  risks: readonly RiskKind[],
 ): Promise<void> {
   const result = { isStopped: false, reason: '' };
   await startAndTrackRun(context, {
     connection,
     cluster,
-    steps: [{ operation: 'shutdown', vmid: guest.vmid, name: guest.name }],
+    steps: [accepting<OperationStep>({ operation: 'shutdown', vmid: guest.vmid, name: guest.name }, risks)],
     progressTitle: operations.shutdown.progressTitle,
     targetLabel: formatGuestLabel(guest),
     isCancellable: false,

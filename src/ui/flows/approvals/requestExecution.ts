@@ -1,6 +1,7 @@
 import { type Disposable, DisposableStore } from '../../../base/lifecycle.ts';
 import type { ApprovalRequest, RequestConfirmation } from '../../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject, namedConfirmation } from '../../../contract/intent/requestSubjects.ts';
+import type { RiskKind } from '../../../contract/operate/risks.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
 import { requestResultText } from '../../changes/approvalRequestStates.ts';
 import { actionMessagesOf } from '../../changes/requestActions.ts';
@@ -13,12 +14,16 @@ import { watchWithProgress } from '../watchWithProgress.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import { type SelectedRequest, sendDecision } from './selectRequest.ts';
 
-/** Executes a request that the user has confirmed. If it is still pending, approves it first. */
-export function startExecution(context: FlowContext, chosen: SelectedRequest): Promise<void> {
+/** Executes a request that the user has confirmed. If it is still pending, approves it first, with the shown risks. */
+export function startExecution(
+  context: FlowContext,
+  chosen: SelectedRequest,
+  risks: readonly RiskKind[] = [],
+): Promise<void> {
   const { id, state } = chosen.request;
   const target = targetOf(chosen.request);
   return sendDecision(context, chosen, async (intent) => {
-    if (state === 'pending') await intent.approveRequest(id, target);
+    if (state === 'pending') await intent.approveRequest(id, approvalOf(chosen.request, risks));
     await intent.executeRequest(id, target);
   });
 }
@@ -110,6 +115,12 @@ export function watchExecution(
     check();
   });
   return { ended, dispose: () => disposables.dispose() };
+}
+
+/** Returns the body of an approval. Only a request for a guest has risks. */
+export function approvalOf(request: ApprovalRequest, risks: readonly RiskKind[]): RequestConfirmation {
+  const target = targetOf(request);
+  return 'vmid' in target && risks.length > 0 ? { ...target, accept_risks: [...risks] } : target;
 }
 
 /** Returns the target that the user saw and confirmed, so that the aggregator can detect a mismatch. */

@@ -1,5 +1,6 @@
 import type { RequestComparison } from '../../../contract/intent/approvalRequest.ts';
 import { hasNamedSubject } from '../../../contract/intent/requestSubjects.ts';
+import { risksIn } from '../../../contract/operate/risks.ts';
 import type { RequestReference } from '../../approvals/approvalRequestRows.ts';
 import { comparisonTexts } from '../../approvals/requestComparison.ts';
 import { approvalBlocker } from '../../approvals/requestConfirmations.ts';
@@ -13,7 +14,7 @@ import { virtualDocumentMessages } from '../commandMessages.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { approvalCommandMessages } from './approvalCommandMessages.ts';
 import { offerTestCleanup } from './deleteTestCopies.ts';
-import { startExecution, targetOf, trackExecution } from './requestExecution.ts';
+import { approvalOf, startExecution, trackExecution } from './requestExecution.ts';
 import {
   callAggregator,
   chooseRequestReference,
@@ -68,7 +69,10 @@ export async function approveRequest(
   )
     return;
   await sendDecision(context, chosen, (intent) =>
-    intent.approveRequest(chosen.request.id, targetOf(chosen.request)),
+    intent.approveRequest(
+      chosen.request.id,
+      approvalOf(chosen.request, risksIn(chosen.comparison.ranked_findings)),
+    ),
   );
   void context.host.notify(
     'info',
@@ -90,7 +94,7 @@ export async function executeRequest(
   const { request, reference, comparison } = chosen;
   const nowMs = serverTimeMs(context, reference);
   if (!(await context.host.confirm(executeStoredReview(request, comparison, nowMs)))) return;
-  await startExecution(context, chosen);
+  await startExecution(context, chosen, risksIn(comparison.ranked_findings));
   await trackExecution(context, chosen);
 }
 

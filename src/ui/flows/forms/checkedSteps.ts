@@ -8,6 +8,7 @@ import type { InputParser } from '../../forms/formFields.ts';
 import { formMessages } from '../../forms/formMessages.ts';
 import { failureText } from '../../forms/formPlanner.ts';
 import { fetchPreview, isWarning } from '../../operations/consequenceText.ts';
+import { canRun } from '../../operations/stepChecks.ts';
 import { fetchFrom } from '../drafts/prompts.ts';
 import { operationCommandMessages } from '../operations/operationCommandMessages.ts';
 import type { FormTarget } from './formTarget.ts';
@@ -29,10 +30,10 @@ export async function checkSteps(
     const results = await fetchFrom(access, (client, key) =>
       client.checkSteps(key, steps.slice(0, maxCheckedSteps)),
     );
-    const refusals = results.filter(({ verdict }) => verdict === 'refused');
+    const refusals = results.filter((check) => check.verdict === 'refused' && !canRun(check));
     // The other steps on a new guest cannot run without the first.
     const isCreationRefused =
-      results[0]?.verdict === 'refused' && steps.some((step) => step.guest_from === 0);
+      refusals.some((check) => check === results[0]) && steps.some((step) => step.guest_from === 0);
     const tone = isCreationRefused || refusals.length === steps.length ? 'fail' : 'warn';
     const partial = formMessages.partlyChecked({ count: maxCheckedSteps, cluster });
     const predicted =

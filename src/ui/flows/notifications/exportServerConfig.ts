@@ -34,7 +34,6 @@ export async function exportServerConfig(
     backupServers: backupServers?.length ? backupServers : undefined,
     secretsFile,
     store: { sqlite: 'aggregator.db' },
-    enforceNodeSafety: true,
     notifications: { channels: channels.map((channel) => channel.config) },
   };
   const file = await host.saveFile({

@@ -28,6 +28,8 @@ import { placeholderGuest } from '../../operations/placeholderGuest.ts';
 import { findRequiredRequest } from '../../operations/replicaRequest.ts';
 import { sortForRun } from '../../operations/runOrder.ts';
 import {
+  acceptingShownRisks,
+  canRun,
   checkAllSteps,
   confirmsWithNotes,
   mayHaveWarnings,
@@ -230,7 +232,7 @@ async function promptForSteps(
         : []);
   const hasWarnings =
     isAlwaysConfirmed ||
-    stepFindings(checks?.filter(({ verdict }) => verdict === 'ready') ?? []).some(isWarningFinding) ||
+    stepFindings(checks?.filter(canRun) ?? []).some(isWarningFinding) ||
     needsConfirmation(operation, preview);
   const level = await readProtection(context, clusterId);
   const question = operationConfirmation(operation, guests, name, level, { ...effects, hasWarnings });
@@ -241,7 +243,9 @@ async function promptForSteps(
     { operation, guests, impact: effects, checks, consequences: preview },
     { nowMs: context.clock.now() - model.clockOffsetMs(connection.id), remarks: withHa ? [withHa.note] : [] },
   );
-  return (await context.host.confirm(confirmation)) ? (withHa?.steps ?? steps) : null;
+  return (await context.host.confirm(confirmation))
+    ? (withHa?.steps ?? acceptingShownRisks(steps, checks ?? []))
+    : null;
 }
 
 async function runOnCluster(

@@ -5,6 +5,7 @@ import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
+import { accepting, risksIn } from '../../../contract/operate/risks.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { withPreview } from '../../changes/applyConfirmation.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
@@ -13,6 +14,7 @@ import {
   cutOffUsers,
   drainLines,
   drainPreview,
+  drainRisks,
   drainSteps,
   drainSummary,
   isShutDown,
@@ -23,6 +25,7 @@ import {
 import { nodeShutdownEffects, powerOffPreview } from '../../operations/nodeShutdownText.ts';
 import { nodeAction, nodeConfirmation } from '../../operations/operationConfirmation.ts';
 import { predictionPageKey } from '../../prediction/scenarioKeys.ts';
+import { confirmButton } from '../../preview/review.ts';
 import { askWithPreview } from '../askWithPreview.ts';
 import { knownRecordId, presetOptionsOf, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -136,7 +139,7 @@ async function confirmPowerOff(
   context: FlowContext,
   chosen: ChosenNode,
   operation: OperationOn<'node'>,
-): Promise<{ readonly accept_risks?: readonly string[] } | undefined> {
+): Promise<OptionValues | undefined> {
   const { model } = context;
   const { node, clusterId } = chosen;
   const { title } = operations[operation];
@@ -145,21 +148,16 @@ async function confirmPowerOff(
     operationCommandMessages.checkingNode({ node: nameText(node) }),
     () => preflightSteps(chosen, title, [{ operation, node, options: {} }]),
   );
-  const risks = check?.risks ?? [];
+  const risks = risksIn(check?.ranked_findings);
   const effects = nodeShutdownEffects(model, clusterId, node, operation, check?.risks);
   const confirmation = withPreview(nodeConfirmation(`${title} ${node}`, node), {
     preview: powerOffPreview(check, effects),
     ...(risks.length > 0 && { subtitle: operationCommandMessages.powerOffUnsafe({ node }) }),
-    button:
-      risks.length === 0
-        ? title
-        : operationCommandMessages.acceptRisks({ count: risks.length, action: title }),
+    button: confirmButton(title, check?.ranked_findings),
     isOnPage: true,
   });
   if (!(await context.host.confirm(confirmation))) return undefined;
-  // An aggregator before 0.4.0 reports no risks, and rejects the option.
-  const isOlderAggregator = check?.verdict === 'ready' && check.risks === undefined;
-  return isOlderAggregator ? {} : { accept_risks: [...new Set(risks.map(({ kind }) => kind))] };
+  return { accept_risks: risks };
 }
 
 /** Shows the drain plan for a node. After confirmation, migrates the guests that can move and shuts down the rest. */
@@ -217,7 +215,9 @@ async function confirmAndDrain(
   if (vmidsToShutDown === undefined) return;
   const stopsUsers = await askToStopUsers(context, plan, drainSteps(plan, vmidsToShutDown, vmidsToMigrate));
   if (stopsUsers === undefined) return;
-  const steps = drainSteps(plan, vmidsToShutDown, vmidsToMigrate, stopsUsers);
+  const chosen = drainSteps(plan, vmidsToShutDown, vmidsToMigrate, stopsUsers);
+  const shownRisks = risksIn(drainRisks(plan, chosen));
+  const steps = chosen.map((step) => accepting(step, shownRisks));
   if (steps.length === 0) return;
   const confirmation = nodeConfirmation(operationCommandMessages.drainTitle({ node }), node);
   if (!(await context.host.confirm(confirmation))) return;

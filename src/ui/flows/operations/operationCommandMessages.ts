@@ -28,7 +28,6 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   protectedClusterPrompt: '{cluster} is protected. Type {cluster} to continue.',
   clusterNameMismatch: 'The cluster name does not match.',
   powerOffUnsafe: 'It is not safe to take {node} offline now.',
-  acceptRisks: 'Accept {count:Risk|Risks} and {action}',
   stopUsersQuestion: 'Also shut down {count} {count:guest|guests} whose storage will be unavailable?',
   stopUsersDetail: '{guests} will freeze when the guest that serves the storage shuts down.',
   stopUsers: 'Shut Down First',

@@ -1,10 +1,10 @@
 import { plainText } from '../../../base/text.ts';
-import { riskNotAccepted } from '../../../contract/operate/nodeOperations.ts';
 import {
   maxCheckedSteps,
   type OperationStep,
   type StepCheck,
 } from '../../../contract/operate/operationRoutes.ts';
+import { riskNotAccepted } from '../../../contract/operate/risks.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import type { ClusterAccess } from './clusterAccess.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';

@@ -12,6 +12,7 @@ import { RunFollower } from '../../plans/runFollower.ts';
 import { createOperationsApi } from '../createOperationsApi.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { watchWithProgress } from '../watchWithProgress.ts';
+import { confirmRefusedRisks } from './confirmRefusedRisks.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 
 /** Starts a run of operations and reports its progress and result in notifications. */
@@ -84,6 +85,8 @@ export async function startAndTrackRun(context: FlowContext, request: RunRequest
     context.runFinished.fire();
     const { run } = follower;
     if (watchResult !== 'ended' || run === null || run.state !== 'done') return;
+    const retry = await confirmRefusedRisks(context, request, run);
+    if (retry !== null) return await startAndTrackRun(context, { ...request, steps: retry });
     const taskReference = task();
     const text = operationResultText(run, `${progressTitle} ${targetLabel}`);
     if ((await request.report?.(run, text)) === true) return;

@@ -1,4 +1,5 @@
 import { formatNameList } from '../../../base/format.ts';
+import { risksIn } from '../../../contract/operate/risks.ts';
 import type { PlannedGuest, RollingPreview } from '../../../contract/rolling/rollingPreview.ts';
 import type { RollingUpdate } from '../../../contract/rolling/rollingUpdate.ts';
 import { clusterDisplayName } from '../../../domain/fleet/clusterNames.ts';
@@ -64,6 +65,7 @@ async function start(
       cluster: access.cluster,
       preview_id: preview.preview_id,
       allow_shutdown: preview.shutdown_vmids,
+      accept_risks: risksIn(preview.ranked_findings),
     })
     .catch((error: unknown) => {
       throw new UserFacingError(formatRollingError(error, access.connection.name));

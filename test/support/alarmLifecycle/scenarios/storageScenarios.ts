@@ -27,7 +27,8 @@ const setDisabled =
   };
 
 /** Adds a directory storage to the second node, on a disk of its own or on the system disk. */
-const addDirectory =
+/** Adds a directory for backups to the third node. */
+export const addDirectory =
   (name: string, isOnSystemDisk: boolean): Step =>
   (site) => {
     const node = site.node(2);
@@ -44,7 +45,8 @@ const addDirectory =
     site.actualState.storages.push(directory);
     site.actualState.volumes.addStorage(directory);
   };
-const setMounted =
+/** Mounts that directory, or lets it fall back to the system disk. */
+export const setMounted =
   (name: string, isMounted: boolean): Step =>
   (site) => {
     const { name: node, rootBytes, usedRootBytes: used } = site.node(2);

@@ -110,7 +110,7 @@ describe('a guest that could not start again', function () {
     await enableWrites(site);
     const steps = [{ verb, ...subject, options }];
     const { results } = await site.request<{
-      results: { verdict: string; reason: string; notes?: string[]; stop_risk?: string }[];
+      results: { verdict: string; reason: string; notes?: string[] }[];
     }>('POST', '/operate/check', { cluster, steps });
     return results[0] ?? assert.fail();
   }
@@ -283,7 +283,7 @@ describe('a guest that could not start again', function () {
     await change((current) => Object.assign(current.storage('local-zfs').configuration, { disable: 1 }));
     assert.equal((await check('reboot', { vmid: 103 })).reason, 'storage_disabled');
     assert.equal((await check('reboot', { vmid: 100 })).verdict, 'ready');
-    assert.equal((await okToStop(site.nodes[0])).warnings?.length, 1);
+    assert.equal((await okToStop(site.nodes[0])).verdict, 'unsafe');
   });
 
   it('is not started without its disk if it is a container with a hookscript', async () => {
@@ -504,7 +504,7 @@ describe('a guest that could not start again', function () {
 
   it('is named before a reboot of its node if a lock would prevent its start', async () => {
     await watch([setGuest(100, { lock: 'snapshot-delete' }), setGuest(103, { lock: 'backup' })]);
-    assert.equal((await okToStop(site.nodes[0])).warnings?.length, 1);
+    assert.equal((await okToStop(site.nodes[0])).verdict, 'unsafe');
   });
 
   it('fails its backup in stop mode if it does not come back', async () => {
@@ -662,17 +662,18 @@ describe('a guest that could not start again', function () {
     assert.match(readiness.reasons[0] ?? '', warning);
     const reboot = await check('reboot_node', { node });
     assert.match(reboot.notes?.[0] ?? '', warning);
-    assert.equal(reboot.stop_risk, 'loses_data');
+    assert.equal(reboot.reason, 'risk_not_accepted');
     const stop = await okToStop(node);
     assert.equal(stop.verdict, 'unsafe');
     assert.match(stop.reasons[0] ?? '', warning);
   });
 
-  it('is named by ok-to-stop, which still allows the shutdown if only its image is missing', async () => {
+  it('makes ok-to-stop unsafe even if only its image is missing', async () => {
     await watch(insertImage(100));
+    assert.equal((await okToStop(site.nodes[0])).verdict, 'safe');
     await perform(site, remove(image));
-    const { verdict, warnings = [] } = await okToStop(site.nodes[0]);
-    assert.deepEqual([verdict, warnings.length], ['safe', 1]);
+    const { verdict, reasons } = await okToStop(site.nodes[0]);
+    assert.deepEqual([verdict, reasons.length], ['unsafe', 1]);
   });
 
   it('is not read again and again while a migration has left it locked', async () => {

@@ -4,6 +4,7 @@ import type { IntentSettings } from '../../../../src/aggregator/changes/facts/in
 import { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { isGuestRequest } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
+import { type RiskKind } from '../../../../src/contract/operate/risks.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';
@@ -73,9 +74,9 @@ export class ApprovalHarness {
   }
 
   /** Creates request 1 for guest 105 as mira, and approves it as tom. */
-  async createApprovedRequest(): Promise<void> {
+  async createApprovedRequest(acceptRisks: RiskKind[] = []): Promise<void> {
     await this.service.approvals.request(this.cluster, mira, request);
-    await this.service.approvals.approve(1, tom, target);
+    await this.service.approvals.approve(1, tom, { ...target, accept_risks: acceptRisks });
   }
 
   async record(id = 1) {

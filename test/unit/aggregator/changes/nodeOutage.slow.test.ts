@@ -29,34 +29,15 @@ describe('a reboot or shutdown of a node', () => {
     assert.deepEqual(risksOf(await rig.second.check(reboot('n3'))), []);
   });
 
-  it('is refused on request without the setting, unless that very risk is accepted', async () => {
+  it('is refused unless that very risk is accepted', async () => {
     const rig = await withOsdsDownOnN3();
-    rig.second.enforcesNodeSafety = false;
     for (const accepted of [[], ['quorum', 'migration', 'ceph_health']])
       assert.equal((await rig.second.run(reboot('n2', accepted))).reason, 'risk_not_accepted');
     assert.deepEqual(rig.writes, []);
     await assert.rejects(rig.second.start(reboot('n2', ['everything'])), { reason: 'options_invalid' });
-    assert.equal((await rig.second.run(reboot('n2', ['ceph_io']))).status, 'succeeded');
-  });
-
-  it('proceeds in the form of earlier releases, and states the risk in its result and in one notification', async () => {
-    const rig = await withOsdsDownOnN3();
-    rig.second.enforcesNodeSafety = false;
-    await rig.startNotifying();
-    const check = await rig.second.check(reboot('n2'));
-    assert.deepEqual(
-      [check.verdict, check.reason, risksOf(check)],
-      ['ready', 'risk_not_accepted', ['ceph_io']],
-    );
-    const result = await rig.second.run(reboot('n2'));
-    assert.deepEqual([result.status, risksOf(result), rig.reboots], ['succeeded', ['ceph_io'], ['n2']]);
+    const result = await rig.second.run(reboot('n2', ['ceph_io']));
+    assert.deepEqual([result.status, risksOf(result)], ['succeeded', ['ceph_io']]);
     assert.ok(result.message?.includes(result.risks?.[0]?.text ?? assert.fail()));
-    rig.cluster.clock.shiftWallClock(2 * 3_600_000);
-    await rig.cluster.run(20_000);
-    assert.deepEqual(
-      rig.notified.filter((event) => event.endsWith('unsafeNodeOutage')),
-      ['firing unsafeNodeOutage'],
-    );
   });
 
   it('can shut down a whole cluster on purpose', async () => {

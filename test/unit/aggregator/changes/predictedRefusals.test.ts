@@ -136,6 +136,7 @@ describe('predicted refusals', () => {
           name,
           operation: operationByName(name),
           options,
+          acceptedRisks: [],
           subject: { vmid, node: null, name: null },
           expectedName: null,
         },

@@ -123,7 +123,7 @@ describe('deleting a guest with shared volumes', () => {
   for (const [name, degrade] of Object.entries(gaps)) {
     it(`tells the approver about ${name}, and then proceeds`, async () => {
       degrade();
-      await harness.createApprovedRequest();
+      await harness.createApprovedRequest(['unchecked']);
       assert.equal((await harness.service.approvals.compare(1)).sideEffects?.[0]?.id, volumeUseUnknown);
       await assert.doesNotReject(finalCheck());
     });

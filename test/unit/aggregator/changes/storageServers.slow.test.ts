@@ -17,9 +17,11 @@ import type { RollingUpdate } from '../../../../src/contract/rolling/rollingUpda
 import { parseWire } from '../../../../src/contract/wireNames.ts';
 import { drainSteps } from '../../../../src/ui/operations/drainText.ts';
 import { sortForRun } from '../../../../src/ui/operations/runOrder.ts';
+import { requestsPath } from '../../../support/alarmLifecycle/freeSpace.ts';
 import { beginRun, finishRun, operate } from '../../../support/alarmLifecycle/operate.ts';
 import type { Site } from '../../../support/alarmLifecycle/site.ts';
 import { nodeOf } from '../../../support/alarmLifecycle/steps.ts';
+import { answerOf } from '../../../support/refusals/attempts.ts';
 import { withSite } from '../../../support/refusals/describeRefusals.ts';
 
 const cluster = 'sim';
@@ -48,6 +50,7 @@ async function check(site: Site, ...steps: object[]): Promise<StepCheck[]> {
 /** Returns the findings about the users of a storage, anywhere in a reply. */
 const codesIn = (reply: unknown): string[] => [...new Set(JSON.stringify(reply).match(/storageUsers\.\w+/g))];
 const shutdownOf = (vmid: number) => ({ verb: 'shutdown', vmid });
+const acceptsFreeze = { accept_risks: ['storage_users'] };
 const nodePath = ({ path }: { readonly path: string }): string => routePath(path, { cluster, node });
 const planDrain = async (site: Site) =>
   parseWire(drainPlanSchema, await site.request('GET', nodePath(operationRoutes.drainPlan))).data ??
@@ -69,7 +72,7 @@ async function watch(site: Site, isDone: () => Promise<boolean>): Promise<void> 
 describe('a guest that serves a storage', function () {
   this.timeout(120_000);
 
-  it('has its users named before every kind of stop', () =>
+  it('is not stopped in any way unless the call accepts that its users freeze', () =>
     withNas(async (site) => {
       const { freeze, freezeBriefly, loseStorage } = messages;
       for (const [step, format] of [
@@ -84,7 +87,7 @@ describe('a guest that serves a storage', function () {
       ] as const) {
         const [result] = await check(site, step);
         const finding = result?.ranked_findings?.find(({ code }) => code === format.code);
-        assert.equal(finding?.rank, 'outage', JSON.stringify([step, result]));
+        assert.deepEqual([finding?.risk, result?.reason], ['storage_users', 'risk_not_accepted'], step.verb);
       }
       const plan = (op: string, fields: object) =>
         site.request('POST', '/intent/plan', {
@@ -108,8 +111,7 @@ describe('a guest that serves a storage', function () {
         messages.freeze.code,
       ]);
       await operate(site, users.map(shutdownOf));
-      await site.run(15_000);
-      assert.deepEqual(codesIn(await check(site, shutdownOf(server))), []);
+      assert.equal((await operate(site, [shutdownOf(server)])).overall, 'succeeded');
     }));
 
   it('comes last in a bulk shutdown, and first in a bulk start', () =>
@@ -169,7 +171,7 @@ describe('a guest that serves a storage', function () {
 
   it('delays the start of a user until its storage is back', () =>
     withNas(async (site) => {
-      await operate(site, [100, server].map(shutdownOf));
+      await operate(site, [shutdownOf(100), { ...shutdownOf(server), options: acceptsFreeze }]);
       await operate(site, [{ verb: 'start', vmid: server }]);
       site.storage('nas').isUnreachable = true;
       const read = beginRun(site, [{ verb: 'start', vmid: 100 }]);
@@ -182,7 +184,7 @@ describe('a guest that serves a storage', function () {
 
   it('lets the check of a start pass for a user that follows it', () =>
     withNas(async (site) => {
-      await operate(site, [100, server].map(shutdownOf));
+      await operate(site, [shutdownOf(100), { ...shutdownOf(server), options: acceptsFreeze }]);
       site.storage('nas').isUnreachable = true;
       await site.run(20_000);
       const verdictOf = async (...vmids: number[]) =>
@@ -198,10 +200,39 @@ describe('a guest that serves a storage', function () {
       ...options,
     });
 
-  it('has its users named, but not stopped, by a rolling update', () =>
+  it('is left out of a rolling update that neither stops its users nor accepts the risk', () =>
     withNas(async (site) => {
       const preview = await previewReboot(site);
       assert.deepEqual([codesIn(preview), preview.shutdown_vmids], [[messages.freeze.code], [server]]);
+      const start = (fields: object) =>
+        answerOf(
+          site.send('POST', '/rolling-updates', {
+            cluster,
+            run_uuid: 'update',
+            preview_id: preview.preview_id,
+            allow_shutdown: [server],
+            ...fields,
+          }),
+        );
+      assert.equal((await start({})).code, 'risk_not_accepted');
+      assert.equal((await start(acceptsFreeze)).code, null);
+      for (let round = 0; round < 100 && stoppedVmids(site).length === 0; round += 1) await site.run(5_000);
+      assert.deepEqual(stoppedVmids(site), [server]);
+    }));
+
+  it('is deleted only by an approval that accepts the risk to its users', () =>
+    withNas(async (site) => {
+      await site.request('PATCH', '/intent/settings', {
+        intent_apply_authorization_self_approve_allowed: true,
+      });
+      const target = { node, vmid: server, kind: 'qemu' };
+      const { id } = await site.request<{ id: number }>('POST', requestsPath, { cluster, ...target });
+      const approve = (fields: object) =>
+        answerOf(site.send('POST', `${requestsPath}/${id}/approve`, { ...target, ...fields }));
+      assert.deepEqual(
+        [(await approve({})).code, (await approve(acceptsFreeze)).code],
+        ['risk_not_accepted', null],
+      );
     }));
 
   it('is down only while its users are, if a rolling update may stop them', () =>

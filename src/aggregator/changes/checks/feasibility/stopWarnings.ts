@@ -13,7 +13,7 @@ import { readObstacles } from '../../facts/cluster/readObstacles.ts';
 import { preflightMessages } from './preflightMessages.ts';
 
 /** The guest or node of a change. */
-interface StoppedSubject {
+export interface StoppedSubject {
   readonly kind: GuestAddress['kind'] | null;
   readonly vmid: number | null;
   readonly node: string | null;
@@ -33,9 +33,15 @@ export async function stopWarnings(
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
     const live = await orNull(readObstacles(probe, guest, { isRunning: true }));
     const certain = live?.certain ?? obstaclesByGuest(await probe.reportedObstacles()).get(guest.vmid) ?? [];
-    warnings.push(...toStopWarning(guest, certain));
+    if (certain.length > 0 && !(await hasStopped(probe, guest)))
+      warnings.push(...toStopWarning(guest, certain));
   });
   return worstFirst(warnings.sort((a, b) => (a.subject?.vmid ?? 0) - (b.subject?.vmid ?? 0)));
+}
+
+/** Asks the guest's node, because the cluster's list shows a stop several seconds late. */
+async function hasStopped(probe: ClusterProbe, { node, kind, vmid }: GuestAddress): Promise<boolean> {
+  return (await orNull(probe.guestStatus(node, kind, vmid)))?.status === 'stopped';
 }
 
 /** Returns the guests that may be running on a node. Rejects with `HttpFailure`. */
@@ -75,7 +81,6 @@ export async function effectStopWarnings(
   const isOffline = (await orNull(probe.facts()))?.nodes.some(
     (each) => each.name === node && each.online === false,
   );
-  if (isOffline === true || (await orNull(probe.guestStatus(node, kind, vmid)))?.status === 'stopped')
-    return [];
-  return stopWarnings(probe, [{ kind, vmid, node, name }]);
+  const guest = { kind, vmid, node, name };
+  return isOffline === true || (await hasStopped(probe, guest)) ? [] : stopWarnings(probe, [guest]);
 }

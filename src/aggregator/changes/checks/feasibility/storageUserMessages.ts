@@ -1,21 +1,30 @@
-import { defineFindings, later, outage } from '../../../../contract/operate/findingCatalog.ts';
+import { defineFindings, later, outage, risky } from '../../../../contract/operate/findingCatalog.ts';
 
 /** Texts about the guests that use a storage that another guest serves. */
 export const storageUserMessages = defineFindings('storageUsers', {
-  freeze: outage(
-    'Storage',
-    '{names} will freeze without {storages}',
-    '{guest} serves storage {storages}. While it is down, {users} will freeze, and could not start again.',
+  freeze: risky(
+    'storage_users',
+    outage(
+      'Storage',
+      '{names} will freeze without {storages}',
+      '{guest} serves storage {storages}. While it is down, {users} will freeze, and could not start again.',
+    ),
   ),
-  freezeBriefly: outage(
-    'Storage',
-    '{names} will freeze until {storages} is back',
-    '{guest} serves storage {storages}. {users} will freeze until that is available again.',
+  freezeBriefly: risky(
+    'storage_users',
+    outage(
+      'Storage',
+      '{names} will freeze until {storages} is back',
+      '{guest} serves storage {storages}. {users} will freeze until that is available again.',
+    ),
   ),
-  loseStorage: outage(
-    'Storage',
-    '{names} cannot run without {storages}',
-    '{guest} serves storage {storages}. Without it, {users} cannot run.',
+  loseStorage: risky(
+    'storage_users',
+    outage(
+      'Storage',
+      '{names} cannot run without {storages}',
+      '{guest} serves storage {storages}. Without it, {users} cannot run.',
+    ),
   ),
   stopWithServer: outage(
     'Downtime',

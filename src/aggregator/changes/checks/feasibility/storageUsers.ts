@@ -1,3 +1,4 @@
+import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { formatNameList } from '../../../../base/format.ts';
 import { plainText } from '../../../../base/text.ts';
 import { guestLabel, ownName } from '../../../../contract/guestName.ts';
@@ -25,6 +26,7 @@ export interface StorageServer {
   readonly users: readonly GuestFacts[];
 }
 
+const maxConcurrentReads = 8;
 const maxNames = { value: 3, explanation: 20 };
 
 /** Whether a guest may be running. The list has no status for the guests of an offline node. */
@@ -100,10 +102,24 @@ export async function effectUserWarnings(
     vmid,
     (user) => isActive(user) && !stoppedVmids.has(user.vmid),
   );
+  return confirmUsers(probe, server, has('stopGuest') ? messages.freeze : messages.freezeBriefly);
+}
+
+/** Returns the finding about a server's users, without the guests that have stopped since the cluster listed them. */
+async function confirmUsers(
+  probe: ClusterProbe,
+  server: StorageServer | null,
+  format = messages.freeze,
+): Promise<ExplainedFinding[]> {
   if (server === null) return [];
-  const status = (await orNull(probe.guestStatus(node, kind, vmid)))?.status ?? server.guest.status;
-  if (!isActive({ ...server.guest, status })) return [];
-  return [toUserFinding(server, has('stopGuest') ? messages.freeze : messages.freezeBriefly)];
+  const active = new Set<GuestFacts>();
+  await forEachBounded([server.guest, ...server.users], maxConcurrentReads, async (guest) => {
+    const live =
+      guest.node === null ? null : await orNull(probe.guestStatus(guest.node, guest.kind, guest.vmid));
+    if (isActive({ ...guest, status: live?.status ?? guest.status })) active.add(guest);
+  });
+  const users = server.users.filter((user) => active.has(user));
+  return active.has(server.guest) && users.length > 0 ? [toUserFinding({ ...server, users }, format)] : [];
 }
 
 /** Returns the warning about all users of a guest that will be deleted. Rejects with `HttpFailure`. */
@@ -140,8 +156,7 @@ export async function nodeUserWarnings(
         : null;
     // HA migrates the VM while it runs, unless a device or a disk of the node ties it down.
     if (config !== null && !isTiedToNode(config.values)) continue;
-    const server = await readStorageServer(probe, vmid, outlivesNode);
-    if (server !== null) warnings.push(toUserFinding(server));
+    warnings.push(...(await confirmUsers(probe, await readStorageServer(probe, vmid, outlivesNode))));
   }
   return warnings;
 }

@@ -5,6 +5,7 @@ import {
   losesData,
   outage,
   reassures,
+  risky,
   unchecked,
   uncheckedDetail,
   weakens,
@@ -118,10 +119,13 @@ export const checkMessages = defineFindings('check', {
   machineUnchecked: uncheckedDetail('Machine version', 'Not checked'),
   damagedBackup: weakens('Backup', 'May be damaged'),
   overcommitted: outage('Space', 'The storage may fill up and stop its guests'),
-  storageNotMounted: outage(
-    'Storage',
-    '{storage} is not mounted, so the backup can fill the system disk',
-    'Storage {storage} is not mounted on {node}, so the backup would be written to the system disk and can fill it. Mount the storage first.',
+  storageNotMounted: risky(
+    'system_disk',
+    outage(
+      'Storage',
+      '{storage} is not mounted, so the backup can fill the system disk',
+      'Storage {storage} is not mounted on {node}, so the backup would be written to the system disk and can fill it. Mount the storage first.',
+    ),
   ),
   prunedByOthers: weakens('New backup', 'Another job may remove it'),
   sharedDisksUnchecked: unchecked('Shared disks', 'Not checked'),

@@ -12,5 +12,5 @@ const formats = {
 
 /** Ranks a risk of powering off a node by the kind that a caller must accept. */
 export function toRiskFinding({ kind, certain, text }: OutageRisk): ExplainedFinding {
-  return explain(formats[kind][certain ? 'certain' : 'possible'].finding(), text);
+  return { ...explain(formats[kind][certain ? 'certain' : 'possible'].finding(), text), risk: kind };
 }

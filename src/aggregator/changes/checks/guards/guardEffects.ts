@@ -1,9 +1,7 @@
 import type { Effect } from '../../../../contract/operate/effects.ts';
 import { distinct, type ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
-import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { effectStopWarnings } from '../feasibility/stopWarnings.ts';
-import { effectUserWarnings } from '../feasibility/storageUsers.ts';
 import { advice, blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { toNewJob } from './backups/jobEdit.ts';
 import { guardScheduledBackups } from './backups/jobRules.ts';
@@ -11,6 +9,7 @@ import { guardJobEdit, guardRetention } from './backups/retentionRules.ts';
 import { guardBoot } from './duplicates/guardBoot.ts';
 import { guardFormerNode, guardLostNode } from './duplicates/lostNodeRules.ts';
 import { guardRun } from './duplicates/runRules.ts';
+import { readEffectOutages } from './effectOutages.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
 import { stopRules } from './ownGuest.ts';
@@ -55,12 +54,13 @@ export async function effectFindings(
   const unchecked: ExplainedFinding[] = [];
   const refusal = await guardEffects(effects, subject, probe.collecting(unchecked));
   if (refusal !== null) return [blocked(refusal.code, refusal.message)];
-  const stops = (await orNull(effectStopWarnings(probe, effects, subject))) ?? [];
-  const users = (await orNull(effectUserWarnings(probe, effects, subject, stoppedVmids))) ?? [];
+  const { stops, users } = await readEffectOutages(probe, effects, subject, stoppedVmids);
   return [
-    ...users.map((finding) => advice('serves_storage', finding)),
-    ...stops.map((stop) => warning(stop.rank === 'loses_data' ? 'disk_missing' : 'cannot_start', stop)),
-    ...distinct(unchecked).map((finding) => advice('not_checked', finding)),
+    ...(users ?? []).map((finding) => warning('serves_storage', finding)),
+    ...(stops ?? []).map((stop) =>
+      warning(stop.rank === 'loses_data' ? 'disk_missing' : 'cannot_start', stop),
+    ),
+    ...distinct(unchecked).map((finding) => (finding.risk ? warning : advice)('not_checked', finding)),
   ];
 }
 

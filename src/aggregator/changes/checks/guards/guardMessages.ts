@@ -1,10 +1,18 @@
-import { defineFindings, informs, unchecked } from '../../../../contract/operate/findingCatalog.ts';
+import {
+  defineFindings,
+  informs,
+  outage,
+  risky,
+  unchecked,
+} from '../../../../contract/operate/findingCatalog.ts';
 
 /** The refusals of starting or recovering a guest, of disturbing other work, and of unchecked changes. */
 export const guardMessages = defineFindings('guard', {
   privilegeOnPath: '{privilege} on {path}',
   checkNeeds: 'For that check, the API token needs {privileges}.',
-  strictRefusal: 'Grant that access and try again, or turn off "guards.strict" to accept unchecked changes.',
+  acceptRisks:
+    'To accept {count:this risk|these risks}, add --accept-risk {kinds} to the command, or "accept_risks": {list} to the API call.',
+  risksAccepted: 'This risk was accepted: {risks}',
   retryRead: 'Try again when Proxmox returns that list.',
   guestListMalformed: 'The list of guests has a row that could not be read.',
   startsAtBoot: '{guest} may start when {node} boots. Turn off its Start at boot first.',
@@ -22,6 +30,14 @@ export const guardMessages = defineFindings('guard', {
     'HA is going to start {guest} on {cluster}, which needs quorum. If the start fails, remove that guest from HA first.',
   isolated: 'The node of {guest} has left {cluster}, but is still running. Power that node off first.',
   secondCopy: 'This guest has two copies since a recovery, and only one may run.',
+  addressTaken: risky(
+    'address_conflict',
+    outage(
+      'Address conflict',
+      '{guest} already uses {address}',
+      '{guest} is running with the address {address} on {bridge}, so both guests would lose connections. Change one of the addresses, or stop that guest first.',
+    ),
+  ),
   otherCluster: 'another cluster',
   copyUnreadable:
     '{guest} on {cluster} could not be read. Check that the API token has VM.Audit on it, and try again.',

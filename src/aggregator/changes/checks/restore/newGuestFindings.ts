@@ -111,6 +111,7 @@ async function unknownHaFinding(probe: ClusterProbe, vmid: number): Promise<Chec
         text,
         finding: checkMessages.haUnchecked.finding(),
         needs: { 'Sys.Audit': '/' },
+        deletesNothing: true,
       });
 }
 

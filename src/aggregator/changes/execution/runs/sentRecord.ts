@@ -17,7 +17,7 @@ const sentRecordSchema = z.object({
   claimedMacs: z.array(z.string()).readonly().optional(),
   /** A sentence about a choice that was made for the call, which is added to a successful result. */
   remark: z.string().optional(),
-  /** The warnings of the rules that could not check the call. */
+  /** The sentences about the accepted risks, and about the rules that could not check the call. */
   unchecked: z.array(z.string()).readonly().optional(),
   /** The settings of the replication job that a repair removes and creates again. */
   replicationJob: z.record(z.string(), z.union([z.string(), z.number()])).optional(),
@@ -34,8 +34,8 @@ const sentRecordSchema = z.object({
   copyContents: z.string().optional(),
   /** In a drill: the state in which the step left its copy. */
   copyFingerprint: z.string().nullish(),
-  /** The result of the outage check. If it was enforced and the call was sent, the caller had accepted the risks. */
-  outage: z.object({ risks: z.array(outageRiskSchema), isEnforced: z.boolean() }).optional(),
+  /** The result of the outage check. */
+  outage: z.object({ risks: z.array(outageRiskSchema) }).optional(),
 });
 
 /** The saved details of a step's call, which let another process verify its result. */

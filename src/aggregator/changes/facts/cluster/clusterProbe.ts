@@ -519,6 +519,11 @@ export class ClusterProbe {
     });
   }
 
+  /** Returns the VMIDs that own the disks on a storage, as far as they can be listed. */
+  async diskOwners(node: string, storage: string): Promise<number[]> {
+    return [...new Set((await this.#images(node, storage))?.rows.flatMap(({ vmid }) => vmid ?? []))];
+  }
+
   #images(node: string, storage: string) {
     return this.#memoize(`images ${node} ${storage}`, () =>
       orNull(pveApi.storageContent.read(this.api, { node, storage, content: 'images' })),

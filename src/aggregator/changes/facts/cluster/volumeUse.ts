@@ -85,10 +85,25 @@ export async function readVolumeUse(
       ),
     unreadable: online.filter((guest) => !found.has(guest)),
     offline: others.filter(isOffline),
-    mayHaveHiddenGuests: !(await listsAllGuests(probe)),
+    mayHaveHiddenGuests:
+      !(await listsAllGuests(probe)) ||
+      (await hasHiddenOwner(probe, subject.node, [...affected].map(storageOfVolume))),
     hiddenStorage: await findHiddenStorage(probe, [...affected].map(storageOfVolume)),
     hasUnreadList: configs === null || facts.hasMalformedGuests,
   };
+}
+
+/** The role `NoAccess` hides a guest from every list, but its VMID is still taken, and its disks can still be listed. */
+async function hasHiddenOwner(
+  probe: ClusterProbe,
+  node: string,
+  storages: readonly string[],
+): Promise<boolean> {
+  const { guests } = await probe.facts();
+  for (const storage of new Set(storages))
+    for (const vmid of await probe.diskOwners(node, storage))
+      if (!guests.has(vmid) && (await orNull(probe.isVmidFree(vmid))) === false) return true;
+  return false;
 }
 
 /** Returns the first of these storages that the token cannot see. One that was removed from Proxmox is not hidden. */

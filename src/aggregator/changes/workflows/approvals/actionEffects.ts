@@ -1,6 +1,6 @@
 import type { LatestBackup, SideEffect } from '../../../../contract/intent/approvalRequest.ts';
 import { type Finding, worstFirst } from '../../../../contract/operate/finding.ts';
-import { about, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
+import { about, type ExplainedFinding, toGuestSubject } from '../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterEffect, Previewer } from '../../checks/consequences/proposal.ts';
 import { effectUserWarnings, removalWarnings } from '../../checks/feasibility/storageUsers.ts';
@@ -25,18 +25,27 @@ export async function readSideEffects(
   if (predicted === null) return null;
   const { consequences } = await preview(cluster, predicted.proposal);
   if (predicted.effects.length === 0 && consequences.some(({ topic }) => topic === 'unknown')) return null;
-  const probe = new ClusterProbe(cluster.api);
-  const users = await orNull(
-    action.name === 'destroy'
-      ? removalWarnings(probe, subject.vmid)
-      : effectUserWarnings(probe, [{ kind: 'stopGuest' }], { ...subject, node: live.node }),
-  );
+  const users = await readStorageUsers(action, { ...subject, node: live.node }, cluster);
   if (users === null) return null;
   return [
     ...users.map((finding) => toEffect('state', null, finding)),
     ...predicted.effects,
     ...consequences.map(toSideEffect),
   ];
+}
+
+/** Returns the findings about the guests that lose their storage through an action; `null` if they cannot be read. */
+export function readStorageUsers(
+  action: GuardedAction,
+  subject: ActionSubject,
+  { api }: IntentCluster,
+): Promise<ExplainedFinding[] | null> {
+  const probe = new ClusterProbe(api);
+  return orNull(
+    action.name === 'destroy'
+      ? removalWarnings(probe, subject.vmid)
+      : effectUserWarnings(probe, [{ kind: 'stopGuest' }], subject),
+  );
 }
 
 function toSideEffect(result: ClusterEffect): ActionEffect {

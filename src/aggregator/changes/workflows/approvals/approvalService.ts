@@ -12,6 +12,7 @@ import type {
   RequestPreview,
   VolumeRequestInput,
 } from '../../../../contract/intent/approvalRequest.ts';
+import type { RiskKind } from '../../../../contract/operate/risks.ts';
 import type { AuditAction, AuditJournal } from '../../../store/audit/auditJournal.ts';
 import {
   type AnyRequestRecord,
@@ -21,11 +22,14 @@ import {
   journalTarget,
 } from '../../../store/repositories/approvalRequestRepository.ts';
 import type { Previewer } from '../../checks/consequences/proposal.ts';
+import { findingsIn } from '../../checks/findings/checkResult.ts';
+import { requireAcceptedRisks } from '../../checks/guards/refuseRisks.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
 import type { IntentActor } from '../../facts/intentActor.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../../facts/intentSettings.ts';
+import { readStorageUsers } from './actionEffects.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { canApprove, canReject } from './approvalRules.ts';
@@ -42,7 +46,7 @@ import { PendingTagManager } from './pendingTagManager.ts';
 import { previewRequest } from './previewRequest.ts';
 import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
 import { journalFields, requireTarget } from './requestGuards.ts';
-import { requireUnusedVolumes, volumeGaps } from './volumeGuard.ts';
+import { requestFindings, requireUnusedVolumes, volumeGaps } from './volumeGuard.ts';
 import { compareVolumes, requireDeletableVolume } from './volumes/checkVolumes.ts';
 
 /** Creates, approves and rejects approval requests. */
@@ -144,7 +148,12 @@ export class ApprovalService {
     // Approving again has no effect.
     if (record.state === 'approved') return record;
     await this.expiry.requireNotExpired(record, approvalRequestMessages.expiredBeforeApproval({ id }));
-    const reviewed = await this.#review(record, cluster, begin);
+    const reviewed = await this.#review(
+      record,
+      cluster,
+      'accept_risks' in target ? target.accept_risks : [],
+      begin,
+    );
     const entry = await begin();
     const nowMs = clock.now();
     const approved = await store.change(
@@ -173,6 +182,7 @@ export class ApprovalService {
   async #review(
     record: AnyRequestRecord,
     cluster: IntentCluster,
+    acceptedRisks: readonly RiskKind[] | undefined,
     begin: () => Promise<string>,
   ): Promise<ApprovedState> {
     const { clock, journal } = this.#options;
@@ -202,8 +212,16 @@ export class ApprovalService {
         { changed },
       );
     }
-    const volumeUse = await this.guests.volumeUse(actionOf(record), { ...record, node: live.node }, cluster);
-    requireUnusedVolumes(volumeUse, cluster, approvalRequestMessages.notApprovedNow());
+    const subject = { ...record, node: live.node };
+    const volumeUse = await this.guests.volumeUse(actionOf(record), subject, cluster);
+    const consequence = approvalRequestMessages.notApprovedNow();
+    requireUnusedVolumes(volumeUse, cluster, consequence);
+    // A test restore has created the disks of its copy, so no other guest depends on them.
+    if (record.is_test_copy !== 1) {
+      const users = (await readStorageUsers(actionOf(record), subject, cluster)) ?? [];
+      const findings = [...users, ...findingsIn(requestFindings(volumeUse, cluster))];
+      requireAcceptedRisks(findings, acceptedRisks ?? [], consequence);
+    }
     const activity = await this.guests.readActivity(record, live, cluster);
     return { fingerprint: approvalFingerprint(live.snapshot), activity, volumeGaps: volumeGaps(volumeUse) };
   }

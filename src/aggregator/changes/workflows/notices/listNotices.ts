@@ -1,11 +1,8 @@
 import { joinSentences } from '../../../../base/text.ts';
 import type { Notice } from '../../../alarms/notifications/noticeKinds.ts';
 import { notificationTextMessages as messages } from '../../../alarms/notifications/notificationTextMessages.ts';
-import type { OutageStep } from '../../../store/repositories/outageClaims.ts';
 import type { RollingRecord } from '../../../store/repositories/rollingRepository.ts';
 import type { Store } from '../../../store/store.ts';
-import { describeRisks } from '../../checks/guards/nodes/outageGuard.ts';
-import { parseSentRecord } from '../../execution/runs/sentRecord.ts';
 import { hasExecutor } from '../rolling/rollingExecutors.ts';
 import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
@@ -41,7 +38,6 @@ export async function listNotices(
 ): Promise<Notice[]> {
   const sinceMs = nowMs - eventLifetimeMs;
   const updates = await rolling.listSince(sinceMs);
-  const outages = await runs.listOutagesSince(sinceMs);
   const updateNotices = await Promise.all(
     updates.map(async (run) => {
       if (run.ended_at_ms !== null) return endNotice(run, run.ended_at_ms);
@@ -55,7 +51,6 @@ export async function listNotices(
     ...(await selfApprovalNotices(audit, sinceMs)),
     ...(await runningCopyNotices({ runs, restoreTests }, nowMs, expireIn)),
     ...updateNotices.flat(),
-    ...outages.flatMap(unsafeOutageNotice),
   ];
   for (const notice of notices) if (notice.sinceMs >= sinceMs) expireIn(notice.sinceMs - sinceMs);
   return notices;
@@ -105,23 +100,5 @@ function endNotice(record: RollingRecord, endedMs: number): Notice {
     ),
     nextStep: count === 0 ? '' : messages.rollingNextStep(),
     sinceMs: endedMs,
-  };
-}
-
-function unsafeOutageNotice(step: OutageStep): Notice | [] {
-  const { outage, sentMs = null } = parseSentRecord(step.sent_json) ?? {};
-  if (outage === undefined || outage.isEnforced || outage.risks.length === 0 || sentMs === null) return [];
-  const params = { actor: step.actor, node: step.node ?? '' };
-  return {
-    ...unacknowledged,
-    id: `unsafeNodeOutage run:${step.run_uuid}/${step.item_index}`,
-    kind: 'unsafeNodeOutage',
-    severity: outage.risks.some(({ certain }) => certain) ? 'critical' : 'warning',
-    cluster: step.cluster,
-    subject: params.node,
-    summary: (step.op === 'reboot_node' ? messages.unsafeReboot : messages.unsafeShutdown)(params),
-    explanation: joinSentences(describeRisks(outage.risks), messages.unsafeOutageSent()),
-    nextStep: messages.unsafeOutageNextStep(),
-    sinceMs: sentMs,
   };
 }

@@ -10,22 +10,22 @@ import {
   type ExplainedFinding,
   explanationsOf,
 } from '../../../../contract/operate/findingCatalog.ts';
-import { riskNotAccepted } from '../../../../contract/operate/nodeOperations.ts';
 import type { OperationStep, StepCheck } from '../../../../contract/operate/operationRoutes.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';
 import { cliCommandOf, effectsOf, operations } from '../../../../contract/operate/operations.ts';
 import { blockerMessage, operationBlocker } from '../../../../contract/operate/preconditions.ts';
+import type { RiskKind } from '../../../../contract/operate/risks.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { readObject } from '../../../../pve/values.ts';
 import type { Previewer } from '../../checks/consequences/proposal.ts';
-import { effectStopWarnings } from '../../checks/feasibility/stopWarnings.ts';
 import { storageUserMessages } from '../../checks/feasibility/storageUserMessages.ts';
-import { effectUserWarnings } from '../../checks/feasibility/storageUsers.ts';
 import { toRiskFinding } from '../../checks/findings/outageRiskFindings.ts';
+import { readAddressRisks } from '../../checks/guards/duplicates/addressRisks.ts';
+import { type EffectOutages, readEffectOutages } from '../../checks/guards/effectOutages.ts';
 import { guardEffects } from '../../checks/guards/guardEffects.ts';
-import { decideOutage, describeRisks, outageOf } from '../../checks/guards/nodes/outageGuard.ts';
-import { outageMessages } from '../../checks/guards/nodes/outageMessages.ts';
+import { decideOutage, outageOf } from '../../checks/guards/nodes/outageGuard.ts';
+import { refuseRisks } from '../../checks/guards/refuseRisks.ts';
 import type { RetryOnStoreOutage } from '../../execution/runs/storeRetry.ts';
 import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
@@ -55,6 +55,7 @@ export interface ParsedStep {
   readonly operation: Operation<Subject, unknown>;
   /** The operation's options; `undefined` if not chosen yet, which skips the checks that depend on them. */
   readonly options: unknown;
+  readonly acceptedRisks: readonly RiskKind[];
   readonly subject: SubjectRef;
   /** The name that the subject must have; `null` to skip this check. */
   readonly expectedName: string | null;
@@ -73,8 +74,11 @@ export interface CheckOptions {
 /** A step that may be sent. */
 interface CheckedStep {
   readonly subject: Subject;
-  /** The warnings of the rules that could not check it. */
-  readonly unchecked: readonly ExplainedFinding[];
+  /** The options to send. They differ from those of the step if a deletion is left out. */
+  readonly options: unknown;
+  readonly outages: EffectOutages;
+  /** The operation's own risks, and the warnings of the rules that could not check it. */
+  readonly cautions: readonly ExplainedFinding[];
 }
 
 /** Why a step is not sent: it cannot work, or there is nothing to do. */
@@ -85,12 +89,46 @@ export interface StepRejection {
   /** The subject, if it was read before the step was rejected. */
   readonly rejectedSubject?: Subject;
   readonly retryOptions?: StepBlocker['retryOptions'];
+  /** Set if only its risks prevent the step. */
+  readonly risky?: CheckedStep;
 }
 
-/** Checks every precondition of a step against the live cluster, and returns its subject if the step may be sent. */
+/**
+ * Checks the preconditions and the risks of a step against the live cluster, and returns its subject if the step may be
+ * sent. The outage of a node is decided separately, together with its claim.
+ *
+ * @param stoppedVmids the guests that earlier steps will stop.
+ */
 export async function checkStep(
   step: ParsedStep,
   checkOptions: CheckOptions,
+  stoppedVmids?: ReadonlySet<number>,
+): Promise<CheckedStep | StepRejection> {
+  const checked = await checkPreconditions(step, checkOptions, stoppedVmids);
+  if (!('subject' in checked)) return checked;
+  const refusal = refuseRisks(findingsOf(checked), step.acceptedRisks);
+  if (refusal === null) return checked;
+  const options = step.options === undefined ? undefined : step.operation.withoutDeletion?.(step.options);
+  if (options === undefined)
+    return { ...rejectStep(refusal.code, refusal.message), rejectedSubject: checked.subject, risky: checked };
+  const harmless = await checkStep(
+    { ...step, options, operation: { ...step.operation, withoutDeletion: () => undefined } },
+    checkOptions,
+    stoppedVmids,
+  );
+  const kept = operationStepMessages.deletionOmitted.finding({ reason: refusal.message });
+  return 'subject' in harmless ? { ...harmless, cautions: [kept, ...harmless.cautions] } : harmless;
+}
+
+/** Returns what the check of a step has found, with its risks. */
+export function findingsOf({ outages: { stops, users }, cautions }: CheckedStep): ExplainedFinding[] {
+  return [...(stops ?? []), ...(users ?? []), ...cautions];
+}
+
+async function checkPreconditions(
+  step: ParsedStep,
+  checkOptions: CheckOptions,
+  stoppedVmids: ReadonlySet<number> | undefined,
 ): Promise<CheckedStep | StepRejection> {
   const { cluster, actor, settings, withStoreRetry, preview } = checkOptions;
   const { operation, options, expectedName } = step;
@@ -161,7 +199,19 @@ export async function checkStep(
       (hasOptions
         ? await guardHaMoves(toRequestStep(step), subject, probe, { cluster: { ...cluster, api }, preview })
         : null);
-    if (blocker === null) return { subject, unchecked: distinct(unchecked) };
+    if (blocker === null) {
+      const [outages, addresses, risks = []] = await Promise.all([
+        readEffectOutages(probe, effectsOf(step.name, options), subject, stoppedVmids),
+        orNull(readAddressRisks(probe, effects, subject)),
+        hasOptions ? operation.risks?.(subject, options ?? {}, probe) : [],
+      ]);
+      return {
+        subject,
+        options,
+        outages,
+        cautions: distinct([...(addresses ?? []), ...risks, ...unchecked]),
+      };
+    }
     const offersRoot =
       blocker.code === 'token_lacks_privilege' &&
       !api.forRoot &&
@@ -192,7 +242,8 @@ export async function checkStep(
 async function adviseRootCommand(step: ParsedStep, options: CheckOptions): Promise<string | undefined> {
   const api = { ...options.cluster.api, forRoot: { unchecked: [] } };
   const checked = await checkStep(step, { ...options, cluster: { ...options.cluster, api } });
-  if ('subject' in checked) return rootCommandMessages.available({ name: cliCommandOf(step.name) });
+  if ('subject' in checked || checked.risky)
+    return rootCommandMessages.available({ name: cliCommandOf(step.name) });
   // Some checks, such as that of a migration, need the missing privilege themselves.
   return checked.reason === 'cluster_unreachable' ? undefined : describeRefusal(checked);
 }
@@ -215,12 +266,12 @@ export async function checkSteps(steps: readonly ParsedStep[], options: CheckOpt
   const probe = new ClusterProbe(options.cluster.api);
   await forEachBounded(steps.entries(), maxConcurrentChecks, async ([index, step]) => {
     const earlier = steps.slice(0, index).map(toRequestStep);
-    const checked = await checkStep(step, options);
+    const checked = await checkStep(step, options, stoppedVmidsOf(earlier));
     const lacksStorage = 'reason' in checked && checked.reason === 'storage_unavailable';
     results[index] =
       lacksStorage && (await followsServerStart([...earlier, toRequestStep(step)], probe))
         ? waitingForServer(step.name, checked)
-        : await toStepCheck(step, checked, options, probe, stoppedVmidsOf(earlier));
+        : await toStepCheck(step, checked, options, probe);
   });
   return results;
 }
@@ -236,18 +287,14 @@ function waitingForServer(name: OperationName, { rejectedSubject }: StepRejectio
   };
 }
 
-/**
- * Returns the result of a check. If the preconditions hold, it has the step's risks and side effects.
- *
- * @param stoppedVmids the guests that earlier steps stop.
- */
+/** Returns the result of a check. If the preconditions hold, it has the step's risks and side effects. */
 export async function toStepCheck(
-  { name, operation, options }: ParsedStep,
-  checked: CheckedStep | StepRejection,
+  { name, operation, acceptedRisks }: ParsedStep,
+  result: CheckedStep | StepRejection,
   checkOptions: CheckOptions,
   probe: ClusterProbe,
-  stoppedVmids?: ReadonlySet<number>,
 ): Promise<StepCheck> {
+  const checked = 'subject' in result ? result : (result.risky ?? result);
   if (!('subject' in checked))
     return {
       verdict: checked.status === 'failed' ? 'refused' : 'skipped',
@@ -255,48 +302,39 @@ export async function toStepCheck(
       message: redactText(describeRefusal(checked)),
       ...(checked.retryOptions && { retry_options: checked.retryOptions }),
     };
-  const { subject, unchecked } = checked;
-  const effects = effectsOf(name, options);
-  const [stops, users, own, main] = await Promise.all([
-    orNull(effectStopWarnings(probe, effects, subject)),
-    orNull(effectUserWarnings(probe, effects, subject, stoppedVmids)),
+  const { subject, options, cautions } = checked;
+  const { stops, users } = checked.outages;
+  const outage =
+    options === undefined ? undefined : outageOf(effectsOf(name, options), subject.node, acceptedRisks);
+  const [own, main, decision] = await Promise.all([
     operation.findings && orNull(operation.findings(subject, probe.api, options, probe)),
     orNull(readMainEffects(name, subject, options, probe)),
+    outage && decideOutage(outage, checkOptions),
   ]);
   const unread = [stops, users, own, main].includes(null) ? [rootCommandMessages.notesUnread.finding()] : [];
   if (stops === null || own === null) probe.api.forRoot?.unchecked.push(...unread);
   const outages = [...(stops ?? []), ...(users ?? [])];
-  const found = distinct([...outages, ...(own ?? []), ...unchecked]);
+  const found = distinct([...outages, ...(own ?? []), ...cautions]);
   const notes = explanationsOf(found);
   // A guest that stays down, or a risk for the cluster, is worse than the outage that the user has asked for.
-  const rank = (risks: readonly Finding[]): Finding[] =>
-    worstFirst(
-      about(subjectOf(name, subject, options), [
-        ...risks,
-        ...outages,
-        ...(main ?? []),
-        ...found.slice(outages.length),
-        ...unread,
-      ]),
-    );
-  const ready: StepCheck = {
-    verdict: 'ready',
-    reason: null,
-    message: null,
+  const findings = worstFirst(
+    about<Finding>(subjectOf(name, subject, options), [
+      ...(decision?.risks.map(toRiskFinding) ?? []),
+      ...outages,
+      ...(main ?? []),
+      ...found.slice(outages.length),
+      ...unread,
+    ]),
+  );
+  const refusal = refuseRisks(findings, acceptedRisks);
+  return {
+    verdict: refusal === null ? 'ready' : 'refused',
+    reason: refusal?.code ?? null,
+    message: refusal?.message ?? (decision ? null : notes.join(' ') || null),
     ...((notes.length > 0 || (own != null && subject.vmid === null)) && { notes }),
-    ...(users?.[0] && { stop_risk: 'freezes_users' }),
-    ...(stops?.[0] && { stop_risk: stops[0].rank === 'loses_data' ? 'loses_data' : 'stays_down' }),
-    ranked_findings: rank([]),
+    ...(decision && { risks: decision.risks }),
+    ranked_findings: findings,
   };
-  const outage = options === undefined ? undefined : outageOf(effects, subject.node);
-  if (outage === undefined) return { ...ready, message: notes.join(' ') || null };
-  const { risks, isEnforced, refusal } = await decideOutage(outage, checkOptions);
-  ready.ranked_findings = rank(risks.map(toRiskFinding));
-  if (refusal !== null)
-    return { ...ready, risks, verdict: 'refused', reason: riskNotAccepted, message: refusal };
-  if (isEnforced || risks.length === 0) return { ...ready, risks };
-  const message = outageMessages.willProceed({ risks: describeRisks(risks) });
-  return { ...ready, risks, reason: riskNotAccepted, message };
 }
 
 /** Applies the rules that the extension also uses for its menus, then checks the token's privileges. */

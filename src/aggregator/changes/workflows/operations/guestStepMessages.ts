@@ -28,6 +28,12 @@ export const guestStepMessages = defineFindings('guestStep', {
   stopModeBlockedByHa:
     'Proxmox cannot stop {guest} for a backup because HA is set to keep it running. Use snapshot mode, or shut the guest down first.',
 
+  cloneStaysOff: informs(
+    'Start at boot',
+    'Off for the clone',
+    'Start at boot will be turned off for the clone.',
+  ),
+  cloneStartsAtBoot: 'The clone still has Start at boot, so turn that off before its node reboots. {error}',
   cloneCanceled: 'Check the storage for disks left behind by the unfinished clone.',
   linkedCloneNeedsTemplate: '{guest} is not a template, so it cannot be used for a linked clone.',
   cloneOfRunningContainer:

@@ -141,6 +141,14 @@ export interface Operation<Target extends Subject, Options> {
     options: Options | undefined,
     probe: ClusterProbe,
   ): Promise<ExplainedFinding[]>;
+  /** Returns the findings that are risks of this operation, beyond those of its effects. Unlike `findings`, they are read before every call. */
+  risks?(
+    subject: Target,
+    options: Options,
+    probe: ClusterProbe,
+  ): ExplainedFinding[] | Promise<ExplainedFinding[]>;
+  /** Returns options with which the operation deletes nothing. They apply if a deletion could not be checked. */
+  withoutDeletion?(options: Options): Options;
   /** Returns the options without their secrets, for the store and the journal. Default: all options. */
   redactOptions?(options: Options): Options;
   /** Builds the call. */
@@ -156,6 +164,7 @@ export interface Operation<Target extends Subject, Options> {
     subject: Target,
     options: Options,
     api: ClusterApi,
+    call: OperationCall,
   ): Promise<(string | null)[]>;
   /** Picks the operation's task among the candidates after a lost response. Default: the only candidate. */
   identify?(

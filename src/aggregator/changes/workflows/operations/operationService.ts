@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
+import * as z from 'zod';
 import { type Clock, delay } from '../../../../base/clock.ts';
 import type { DrainPlan } from '../../../../contract/operate/drain.ts';
+import { acceptRisksField } from '../../../../contract/operate/finding.ts';
 import {
   type OperationStep,
   type StepCheck,
@@ -431,20 +433,29 @@ function storedStep({ op, vmid, node, name, options_json: options }: RunItemReco
 
 /** Validates the subject and the options of a step. Throws a 422 {@link ChangeRejectedError}. */
 export function parseStep(step: OperationStep): ParsedStep {
-  const parsed = parseWithinLimits(operationOptionsSchema(step.operation), step.options ?? {});
-  if (!parsed.success) {
-    const [issue] = parsed.error.issues;
-    const option = issue?.path.join('.') ?? '';
-    const params = { operation: step.operation, problem: issue?.message.replace(/\.$/, '') ?? '' };
-    throw new ChangeRejectedError(
-      422,
-      'options_invalid',
-      option === ''
-        ? operationStepMessages.invalidOptions(params)
-        : operationStepMessages.invalidOption({ ...params, option }),
-    );
-  }
-  return withOptions(step, parsed.data);
+  const { accept_risks: _, ...options } = step.options ?? {};
+  return withOptions(step, parseOptions(step, operationOptionsSchema(step.operation), options));
+}
+
+const riskOptionSchema = z.object({ accept_risks: acceptRisksField() });
+
+function parseOptions<Options>(
+  { operation }: OperationStep,
+  schema: z.ZodType<Options>,
+  options: unknown,
+): Options {
+  const parsed = parseWithinLimits(schema, options);
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  const option = issue?.path.join('.') ?? '';
+  const params = { operation, problem: issue?.message.replace(/\.$/, '') ?? '' };
+  throw new ChangeRejectedError(
+    422,
+    'options_invalid',
+    option === ''
+      ? operationStepMessages.invalidOptions(params)
+      : operationStepMessages.invalidOption({ ...params, option }),
+  );
 }
 
 function parseForCheck(step: OperationStep): ParsedStep {
@@ -464,5 +475,13 @@ function withOptions(step: OperationStep, options: unknown): ParsedStep {
       'subject_missing',
       operationStepMessages.subjectMissing({ operation: step.operation }),
     );
-  return { name: step.operation, operation, options, subject, expectedName: step.name ?? null };
+  const { accept_risks: acceptedRisks = [] } = parseOptions(step, riskOptionSchema, step.options ?? {});
+  return {
+    name: step.operation,
+    operation,
+    options,
+    acceptedRisks,
+    subject,
+    expectedName: step.name ?? null,
+  };
 }

@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../../base/lifecycle.ts';
 import { explanationsOf } from '../../../../contract/operate/findingCatalog.ts';
-import { riskNotAccepted } from '../../../../contract/operate/nodeOperations.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
@@ -12,13 +11,11 @@ import type { RenewedLease } from '../../../store/renewedLease.ts';
 import type { AnyRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import type { IntentStore } from '../../../store/repositories/intentStore.ts';
 import type { RunItemRecord } from '../../../store/repositories/runRepository.ts';
-import {
-  claimOutage,
-  describeRisks,
-  type OutageDecision,
-  outageOf,
-} from '../../checks/guards/nodes/outageGuard.ts';
+import { toRiskFinding } from '../../checks/findings/outageRiskFindings.ts';
+import { guardMessages } from '../../checks/guards/guardMessages.ts';
+import { claimOutage, type OutageDecision, outageOf } from '../../checks/guards/nodes/outageGuard.ts';
 import { outageMessages } from '../../checks/guards/nodes/outageMessages.ts';
+import { describeRisks } from '../../checks/guards/refuseRisks.ts';
 import type { ChangeResult } from '../../execution/changeResult.ts';
 import { finishItem, runAudited } from '../../execution/runs/auditedItem.ts';
 import type { RunControl } from '../../execution/runs/runEngine.ts';
@@ -29,7 +26,7 @@ import { taskRunnerMessages } from '../../execution/tasks/taskRunnerMessages.ts'
 import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
 import type { IntentActor } from '../../facts/intentActor.ts';
-import { type CheckOptions, checkStep, type ParsedStep } from './checkStep.ts';
+import { type CheckOptions, checkStep, findingsOf, type ParsedStep } from './checkStep.ts';
 import { describeRefusal } from './describeRefusal.ts';
 import type { CallContext, FollowUpContext, StepBlocker } from './operation.ts';
 import { OperationJob } from './operationJob.ts';
@@ -77,37 +74,45 @@ class UnbuiltCallError extends Error {}
 /** Runs one step and returns the finished item. Proxmox errors become results, not rejections. */
 export async function executeOperationStep(
   queued: RunItemRecord,
-  step: ParsedStep,
+  requested: ParsedStep,
   options: StepOptions,
 ): Promise<RunItemRecord> {
   const { clock } = options;
   const started: RunItemRecord = { ...queued, status: 'running', started_at_ms: clock.now() };
-  if (step.subject.vmid !== null && hasEffect(step.name, step.options, 'runGuest'))
+  if (requested.subject.vmid !== null && hasEffect(requested.name, requested.options, 'runGuest'))
     await waitForServedStorages(
-      step.subject.vmid,
+      requested.subject.vmid,
       options.cluster.api,
       clock,
       async () => options.isStopped() || options.isCancelled(),
     );
-  const checkResult = await checkStep(step, options);
+  const checkResult = await checkStep(requested, options);
   if (!('subject' in checkResult)) {
     const { rejectedSubject: subject, status, reason, message } = checkResult;
     const guest = subject?.kind == null ? {} : { kind: subject.kind, name: subject.name };
     return finishItem({ ...started, ...guest }, clock, status, reason, message);
   }
   const { subject } = checkResult;
-  const unchecked = explanationsOf(checkResult.unchecked);
+  const step = { ...requested, options: checkResult.options };
   const { kind, vmid, node, name } = subject;
-  const request = outageOf(effectsOf(step.name, step.options), subject.node);
+  const request = outageOf(effectsOf(step.name, step.options), subject.node, step.acceptedRisks);
   const decision = request && (await claimOutage(request, queued, options.store.runs, options));
   const item = { ...started, kind, vmid, node, name, sent_json: JSON.stringify(initialRecord(decision)) };
   if (decision?.refusal != null) {
-    const message = `${decision.refusal} ${changeServiceMessages.stepChangedNothing()}`;
-    return finishItem(item, clock, 'failed', riskNotAccepted, message);
+    const message = `${decision.refusal.message} ${changeServiceMessages.stepChangedNothing()}`;
+    return finishItem(item, clock, 'failed', decision.refusal.code, message);
   }
   // Checking may have taken longer than the lease.
   await options.assertOwnership();
-  const risks = decision?.risks.map(({ kind, text }) => ({ kind, text, accepted: decision.isEnforced }));
+  const accepted = [...(decision?.risks.map(toRiskFinding) ?? []), ...findingsOf(checkResult)].filter(
+    ({ risk }) => risk !== undefined,
+  );
+  const risks = accepted.map(({ risk, explanation }) => ({ kind: risk, text: explanation, accepted: true }));
+  const unchecked = explanationsOf(checkResult.cautions.filter(({ risk }) => risk === undefined));
+  const remarks = [
+    ...(accepted.length === 0 ? [] : [guardMessages.risksAccepted({ risks: describeRisks(accepted) })]),
+    ...unchecked,
+  ];
   const auditFields = {
     action: `operate_${step.name}`,
     target: subject.target,
@@ -115,7 +120,7 @@ export async function executeOperationStep(
       node,
       name,
       options: step.operation.redactOptions?.(step.options) ?? step.options,
-      ...(risks && { risks }),
+      ...((decision || risks.length > 0) && { risks }),
       ...(unchecked.length > 0 && { unchecked }),
     },
   };
@@ -134,7 +139,7 @@ export async function executeOperationStep(
     };
     const stepId = stepIdOf(item);
     const result = await send(
-      { ...step, stepId, unchecked },
+      { ...step, stepId, unchecked: remarks },
       subject,
       decision,
       options,
@@ -171,7 +176,7 @@ export async function checkFurtherCall(
 ): Promise<StepBlocker | null> {
   const subject = { vmid, node, name: null };
   const result = await checkStep(
-    { name, operation: operationByName(name), options, subject, expectedName },
+    { name, operation: operationByName(name), options, acceptedRisks: [], subject, expectedName },
     checkOptions,
   );
   return 'subject' in result ? null : { code: result.reason, message: describeRefusal(result) };
@@ -206,17 +211,13 @@ function liveFollowUp(
 }
 
 function initialRecord(decision: OutageDecision | undefined): SentRecord {
-  return { ...unsentRecord, outage: decision && { risks: decision.risks, isEnforced: decision.isEnforced } };
+  return { ...unsentRecord, outage: decision && { risks: decision.risks } };
 }
 
 /** Adds the choices or risks with which a call was sent to its result. */
-function withSentDetails(result: ChangeResult, { outage, remark, unchecked = [] }: SentRecord): ChangeResult {
+function withSentDetails(result: ChangeResult, { remark, unchecked = [] }: SentRecord): ChangeResult {
   const sentences = [result.message];
   if (remark !== undefined && result.status === 'succeeded') sentences.push(remark);
-  if (outage !== undefined && outage.risks.length > 0) {
-    const format = outage.isEnforced ? outageMessages.accepted : outageMessages.notAccepted;
-    sentences.push(format({ risks: describeRisks(outage.risks) }));
-  }
   return { ...result, message: [...sentences, ...unchecked].join(' ') };
 }
 

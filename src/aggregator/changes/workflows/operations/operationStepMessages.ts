@@ -48,6 +48,11 @@ export const operationStepMessages = defineFindings('operationStep', {
   serviceMissing: '{node} has no service or OSD named {service}. Check the node and the name.',
   serviceDisabled:
     '{service} is disabled on {node}. If it should run, run "systemctl enable --now {service}" there.',
+  deletionOmitted: later(
+    'Cleanup',
+    'Not checked, so nothing is deleted',
+    'The original is kept as an unused disk. {reason}',
+  ),
   firewallNote: outage(
     'Firewall',
     'Its rules may block connections at once',

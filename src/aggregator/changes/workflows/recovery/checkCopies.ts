@@ -96,6 +96,7 @@ export async function checkCopies(
         code: 'copy_unknown',
         text: messages.copiesHidden(),
         needs: toSeeAllGuests,
+        deletesNothing: true,
       }),
     );
   if (hasVanishedHere && state.found !== undefined) return;

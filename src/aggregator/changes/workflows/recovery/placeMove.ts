@@ -101,6 +101,7 @@ async function checkNode(
             finding: messages.disksHidden.finding(),
             text: messages.disksHidden(),
             needs: { 'VM.Config.Disk': `/vms/${guest.vmid}` },
+            deletesNothing: true,
           })
         : blocked('disks_unchecked', messages.diskUnconfirmed({ node, volume: disk.name })),
     );

@@ -1,6 +1,6 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
-import { riskNotAccepted } from '../../../../contract/operate/nodeOperations.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
+import { accepting, riskNotAccepted } from '../../../../contract/operate/risks.ts';
 import type { RunStore } from '../../../store/repositories/runRepository.ts';
 import { rollingMessages } from './rollingMessages.ts';
 import { guestParams, type RollingRunState } from './rollingState.ts';
@@ -45,7 +45,11 @@ export async function startOperation(
   state.wait = null;
   step.message = message;
   await context.save();
-  await intent.operate.start(cluster, actor, { runUuid, steps: [operation], concurrency: 1 });
+  await intent.operate.start(cluster, actor, {
+    runUuid,
+    steps: [accepting(operation, state.acceptedRisks)],
+    concurrency: 1,
+  });
   return { kind: 'working', message };
 }
 

@@ -11,6 +11,7 @@ import { preflightMessages } from '../../checks/feasibility/preflightMessages.ts
 import { stopWarnings } from '../../checks/feasibility/stopWarnings.ts';
 import { toReleased } from '../../checks/findings/checkResult.ts';
 import { guardBoot } from '../../checks/guards/duplicates/guardBoot.ts';
+import { asStayingDown } from '../../checks/guards/effectOutages.ts';
 import { guardEffects } from '../../checks/guards/guardEffects.ts';
 import { bootWarnings, formatGuests, readBootGuests } from '../../checks/guards/nodes/stoppedGuests.ts';
 import { guardMove } from '../../checks/guards/replicas/haMoves.ts';
@@ -79,7 +80,7 @@ export async function planNode(
   const check = checkOutage(inputs.outageInputs, node);
   const { remainsQuorate, votesAfter, neededVotes } = check.quorum;
   const stopped = guests.filter(({ action }) => action === 'shutdown').map((guest) => ({ ...guest, node }));
-  const unstartable = await stopWarnings(liveState.probe, stopped);
+  const unstartable = (await stopWarnings(liveState.probe, stopped)).map(asStayingDown);
   const unstartableMessages = (losesData: boolean): RankedMessage[] =>
     unstartable
       .filter(({ rank }) => (rank === 'loses_data') === losesData)

@@ -1,6 +1,11 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { compareNatural } from '../../../../base/text.ts';
 import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
+import {
+  distinct,
+  type ExplainedFinding,
+  toRankedMessage,
+} from '../../../../contract/operate/findingCatalog.ts';
 import type { DurationEstimate, PlannedNode } from '../../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../../contract/rolling/rollingRoutes.ts';
 import { hasPrivilege } from '../../../../pve/permissions.ts';
@@ -47,9 +52,11 @@ const maintenanceWarnings = [
 
 /** Plans a rolling update. Rejects with `HttpFailure`, and with a {@link ChangeRejectedError} for invalid nodes. */
 export async function planRollingUpdate(
-  cluster: RollingCluster,
+  source: RollingCluster,
   request: RollingPreviewRequest,
 ): Promise<PlannedRollingUpdate> {
+  const unchecked: ExplainedFinding[] = [];
+  const cluster = { ...source, api: { ...source.api, unchecked } };
   const [liveState, haOptions, alarms] = await Promise.all([
     readLiveState(cluster.api),
     readHaOptions(cluster.api),
@@ -113,6 +120,7 @@ export async function planRollingUpdate(
       .map(({ name }) => messages.externalCeph.ranked({ storage: name })),
     ...(await planNoout(plan, liveState, isNooutSet(status) === true)),
     ...nodePlans.flatMap((node) => node.warnings),
+    ...distinct(unchecked).map(toRankedMessage),
     ...maintenanceWarnings.flatMap(([reason, format]) => {
       const nodes = nodePlans.flatMap(({ maintenance, state }) => (maintenance === reason ? state.name : []));
       return nodes.length === 0 ? [] : format.ranked({ nodes: nodes.join(', ') });

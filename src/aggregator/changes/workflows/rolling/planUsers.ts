@@ -2,14 +2,15 @@ import type { Message } from '../../../../base/messageCatalog.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import {
-  type ExplainedFinding,
   explain,
   type RankedMessage,
   toGuestSubject,
+  toRankedMessage,
 } from '../../../../contract/operate/findingCatalog.ts';
 import { stopWarnings } from '../../checks/feasibility/stopWarnings.ts';
 import { storageUserMessages as messages } from '../../checks/feasibility/storageUserMessages.ts';
 import { readStorageServer, toUserFinding } from '../../checks/feasibility/storageUsers.ts';
+import { asStayingDown } from '../../checks/guards/effectOutages.ts';
 import { guardEffects } from '../../checks/guards/guardEffects.ts';
 import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
@@ -38,7 +39,7 @@ export async function planUsers(
     const server = downtime === 'none' ? null : await readStorageServer(probe, vmid);
     if (server === null) continue;
     if (!stopped.has(vmid)) {
-      plan.warnings.push(toWarning(toUserFinding(server, messages.freezeBriefly)));
+      plan.warnings.push(toRankedMessage(toUserFinding(server, messages.freezeBriefly)));
       continue;
     }
     const users = server.users.filter((user) => !stopped.has(user.vmid) && !plan.vmids.includes(user.vmid));
@@ -51,7 +52,7 @@ export async function planUsers(
     }
     const finding = toUserFinding({ ...server, users });
     const advice = messages.stopUsersFirst({ count: users.length, guest });
-    plan.warnings.push(toWarning(explain(finding, joinSentences(finding.explanation, advice))));
+    plan.warnings.push(toRankedMessage(explain(finding, joinSentences(finding.explanation, advice))));
   }
   return plan;
 }
@@ -66,14 +67,10 @@ async function addUser(
   const guest = guestLabel(user);
   plan.users.push({ vmid, kind, name, server: server.vmid, isStopped: false });
   const finding = messages.stopWithServer.finding({ user: guest, guest: guestLabel(server) });
-  const unstartable = await stopWarnings(probe, [{ ...user, node: user.node ?? '' }]);
-  plan.warnings.push(...[{ ...finding, subject: toGuestSubject(user) }, ...unstartable].map(toWarning));
+  const unstartable = (await stopWarnings(probe, [{ ...user, node: user.node ?? '' }])).map(asStayingDown);
+  plan.warnings.push(...[{ ...finding, subject: toGuestSubject(user) }, ...unstartable].map(toRankedMessage));
   const reason =
     (await guardEffects([{ kind: 'stopGuest' }, { kind: 'runGuest' }], user, probe))?.message ??
     unstartable.find(({ rank }) => rank === 'loses_data')?.explanation;
   if (reason !== undefined) plan.blockers.push(previewMessages.guestRefused.message({ guest, reason }));
-}
-
-function toWarning(finding: ExplainedFinding): RankedMessage {
-  return { code: finding.code, params: finding.params, text: finding.explanation, finding };
 }

@@ -3,7 +3,8 @@ import type { Disposable } from '../../../../base/lifecycle.ts';
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { type ClusterLimit, canAccessCluster } from '../../../../contract/access/clusterLimit.ts';
 import { permissionParams } from '../../../../contract/access/permissionMessages.ts';
-import { worstFirst } from '../../../../contract/operate/finding.ts';
+import { type Finding, worstFirst } from '../../../../contract/operate/finding.ts';
+import type { RiskKind } from '../../../../contract/operate/risks.ts';
 import type { RollingPreview } from '../../../../contract/rolling/rollingPreview.ts';
 import type {
   RollingPreviewRequest,
@@ -12,6 +13,7 @@ import type {
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { RollingRecord } from '../../../store/repositories/rollingRepository.ts';
 import { toReleased } from '../../checks/findings/checkResult.ts';
+import { requireAcceptedRisks } from '../../checks/guards/refuseRisks.ts';
 import { runEngineMessages } from '../../execution/runs/runEngineMessages.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
@@ -40,6 +42,7 @@ export interface RollingServiceOptions extends RollingSchedulerOptions {
 
 /** A stored preview. */
 interface StoredPreview {
+  readonly risks?: readonly Finding[];
   readonly plan: RollingPlan;
   readonly blockers: readonly Message[];
 }
@@ -89,7 +92,11 @@ export class RollingService {
       ...planned.blockers,
     ];
     // A plan that was made during another run shows guests on the wrong nodes.
-    const stored: StoredPreview = { plan, blockers: active === null ? planned.blockers : blockers };
+    const stored: StoredPreview = {
+      plan,
+      blockers: active === null ? planned.blockers : blockers,
+      risks: warnings.flatMap(({ finding }) => (finding.risk === undefined ? [] : finding)),
+    };
     const id = randomUUID();
     const createdMs = clock.now();
     await intent.store.plans.save({
@@ -127,7 +134,12 @@ export class RollingService {
   /** Starts the run of a preview, or returns the run that the same request started earlier. */
   async start(actor: IntentActor, request: RollingStartRequest): Promise<RollingRecord> {
     const { store, intent, journal, clock } = this.#options;
-    const { run_uuid: uuid, preview_id: previewId, allow_shutdown: allowed = [] } = request;
+    const {
+      run_uuid: uuid,
+      preview_id: previewId,
+      allow_shutdown: allowed = [],
+      accept_risks: acceptedRisks = [],
+    } = request;
     const cluster = this.#clusterOf(request.cluster);
     for (const permission of rollingPermissions) requirePermission(actor, permission);
     const hash = sha256([cluster.key, actor.actor, previewId, allowed]);
@@ -143,12 +155,12 @@ export class RollingService {
     const existingRun = await findExistingRun();
     if (existingRun !== null) return existingRun;
     requireWrites(await intent.settings(), cluster);
-    const plan = await this.#requireStartable(cluster, previewId, allowed);
+    const plan = await this.#requireStartable(cluster, previewId, allowed, acceptedRisks);
     const initialGuests = await readGuestGroups(
       cluster.api,
       await readOrReject(cluster, readLiveState(cluster.api)),
     );
-    const state: RollingRunState = { ...initialState(plan, actor, uuid), initialGuests };
+    const state: RollingRunState = { ...initialState(plan, actor, uuid), acceptedRisks, initialGuests };
     const entry = await journal.begin({
       ...auditFields(actor, 'start', cluster.key, uuid),
       details: {
@@ -156,6 +168,7 @@ export class RollingService {
         nodes: plan.nodes.map(({ name }) => name),
         allow_shutdown: state.allowedShutdowns,
         accepted: state.accepted,
+        ...(acceptedRisks.length > 0 && { accept_risks: acceptedRisks }),
       },
     });
     const nowMs = clock.now();
@@ -215,12 +228,13 @@ export class RollingService {
     cluster: RollingCluster,
     previewId: string,
     allowed: readonly number[],
+    acceptedRisks: readonly RiskKind[],
   ): Promise<RollingPlan> {
     const { intent, clock } = this.#options;
     const row = await intent.store.plans.find(previewId);
     if (row?.diffs_hash !== previewKind || row.cluster !== cluster.key || row.expires_at_ms <= clock.now())
       throw new ChangeRejectedError(409, 'preview_expired', messages.previewExpired());
-    const { plan, blockers: previewBlockers } = JSON.parse(row.seen_json) as StoredPreview;
+    const { plan, blockers: previewBlockers, risks = [] } = JSON.parse(row.seen_json) as StoredPreview;
     const recheckBlockers = async () => findStartBlockers(cluster, await readLiveState(cluster.api), plan);
     const blockers =
       previewBlockers.length > 0 ? previewBlockers : await readOrReject(cluster, recheckBlockers());
@@ -235,6 +249,7 @@ export class RollingService {
       const detail = messages.consentRequired({ count: vmids.length, vmids: vmids.join(', ') });
       throw new ChangeRejectedError(409, 'shutdown_consent_required', detail, { vmids });
     }
+    requireAcceptedRisks(risks, acceptedRisks, changeServiceMessages.nothingChanged());
     return plan;
   }
 

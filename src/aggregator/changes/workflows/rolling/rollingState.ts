@@ -1,5 +1,6 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import type { RiskKind } from '../../../../contract/operate/risks.ts';
 import {
   type PlannedGuest,
   type RollingMode,
@@ -93,6 +94,8 @@ export interface RollingRunState extends RollingPlan {
   /** The API key that authorizes the run. It belongs to the user who started or last resumed it. */
   key: { readonly id: string; readonly actor: string };
   readonly allowedShutdowns: readonly number[];
+  /** The risks that its start has named, which each of its operations accepts. */
+  readonly acceptedRisks?: readonly RiskKind[];
   /** `requested`: the flag may have been set. `set`: the run has set it. `null`: the run must not clear it. */
   noout: 'requested' | 'set' | null;
   /** Each operation is a run of its own. Its ID is this prefix and the number of operations before it. */

@@ -385,10 +385,6 @@ describeRefusals<typeof jobRules & typeof pruningRules>('giving a guest a backup
         "the pool's job is disabled": [twoBackups, setBackupJob({ isDisabled: true })],
         "the pool's job runs on another node": [twoBackups, setBackupJob({ node: 'elsewhere' })],
         'the job already includes the guest': [twoBackups, setBackupJob({ pool: undefined })],
-        'the token cannot list jobs, and the guards are not strict': [
-          (site) => site.configure({ guards: { strict: false } }),
-          (site) => Object.assign(site.degrader, { current: { reader: 'backupJobs', mode: 'forbidden' } }),
-        ],
       },
     },
     {

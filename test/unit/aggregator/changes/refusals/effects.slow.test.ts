@@ -499,7 +499,7 @@ describe('every path to an effect', () => {
       assert.equal(code, reasonCodes.unsupported);
     }));
 
-  it('names a missing privilege in the plan and in the result, and refuses only with strict guards', () =>
+  it('names a missing privilege in the plan and in the result, and refuses unless that risk is accepted', () =>
     withSite(
       {
         site: { ...oneVm, spec: { pools: { team: '' } } },
@@ -512,10 +512,10 @@ describe('every path to an effect', () => {
         const diffs = [{ op: 'update', kind: 'qemu', payload: { vmid: 100, node: 'sim-n01', pool: 'team' } }];
         const plan = await site.request<PlanReply>('POST', '/intent/plan', { cluster: 'sim', diffs });
         assert.ok(plan.permitted && plan.verdicts[0]?.findings.some(({ code }) => code === 'not_checked'));
-        for (const strict of [true, false]) {
-          await site.configure({ guards: { strict } });
-          const answer = await byOperation('set_pool', 100, { pool: 'team' }).executions?.run?.(site);
-          assert.equal(answer?.code, strict ? 'retention_unknown' : null);
+        for (const accepted of [[], ['unchecked']]) {
+          const path = byOperation('set_pool', 100, { pool: 'team', accept_risks: accepted });
+          const answer = await path.executions?.run?.(site);
+          assert.equal(answer?.code, accepted.length === 0 ? 'risk_not_accepted' : null);
           assert.match(answer?.message ?? '', /Sys\.Audit on \//);
         }
       },

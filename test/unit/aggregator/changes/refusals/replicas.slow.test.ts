@@ -212,10 +212,7 @@ describeRefusals<typeof replicaRisks>('removing or overwriting a replica', {
         'the replica cannot be listed': failTargetList,
         'the storage of the replica is inactive': [reportInactive(target), failTargetList],
         'Proxmox hides the volumes from the token': revoke('VM.Config.Disk', 'Datastore.Allocate'),
-        'the token cannot see the other guests': [
-          showOnly(vmid),
-          (site) => site.configure({ guards: { strict: false } }),
-        ],
+        'the token cannot see the other guests': showOnly(vmid),
       },
     },
     {

@@ -12,7 +12,7 @@ import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import { readTaskHistory } from '../../../facts/cluster/taskHistory.ts';
 import { isLeftToRoot, lacksPrivilege } from '../../feasibility/privilegeFindings.ts';
 import { checkMessages } from '../../findings/findingMessages.ts';
-import { refuseIfStrict } from '../notChecked.ts';
+import { reportUnchecked } from '../notChecked.ts';
 import { type Refusal, refuse } from '../rules.ts';
 import { forecastRemovals, type JobPruning } from './forecastRemovals.ts';
 import type { JobGuest } from './jobRetention.ts';
@@ -113,7 +113,7 @@ async function checkLoss(
     if (await isLeftToRoot(probe, path, privilege, explain(checkMessages.pruningUnchecked.finding(), text)))
       return null;
     if (await lacksPrivilege(probe, path, [privilege]))
-      return refuseIfStrict(probe.api, {
+      return reportUnchecked(probe.api, {
         finding: checkMessages.pruningUnchecked.finding(),
         code,
         text,

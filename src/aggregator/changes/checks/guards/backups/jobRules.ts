@@ -11,7 +11,7 @@ import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import { listsAllGuests } from '../../../facts/cluster/volumeUse.ts';
 import { checkMessages } from '../../findings/findingMessages.ts';
 import { guardMessages } from '../guardMessages.ts';
-import { refuseIfStrict } from '../notChecked.ts';
+import { reportUnchecked } from '../notChecked.ts';
 import { firstRefusal, type Refusal, type Rules } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
 import { findNeededBackup } from './findNeededBackup.ts';
@@ -180,7 +180,7 @@ async function guardPoolJobs(probe: ClusterProbe, guest: JobGuest): Promise<Refu
     throw error;
   });
   if (jobs === null)
-    return refuseIfStrict(probe.api, {
+    return reportUnchecked(probe.api, {
       finding: checkMessages.pruningUnchecked.finding(),
       code: 'retention_unknown',
       text: guardMessages.poolJobsHidden({ pool: guest.pool ?? '' }),

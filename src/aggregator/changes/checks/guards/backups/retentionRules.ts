@@ -10,7 +10,7 @@ import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../../pve/clusterRecords.ts';
 import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import { checkMessages } from '../../findings/findingMessages.ts';
-import { refuseIfStrict, toSeeAllGuests } from '../notChecked.ts';
+import { reportUnchecked, toSeeAllGuests } from '../notChecked.ts';
 import type { Refusal, Rules } from '../rules.ts';
 import { firstRefusal } from '../rules.ts';
 import { findExposedBackups } from './findExposedBackups.ts';
@@ -54,7 +54,7 @@ export const retentionRules = {
     const refusal = await findHiddenMembers(probe, after, members);
     if (keepsLess || refusal === null) return refusal;
     const text = messages.hiddenNotPreviewed({ job: after.id });
-    return refuseIfStrict(probe.api, {
+    return reportUnchecked(probe.api, {
       finding: checkMessages.pruningUnchecked.finding(),
       code: refusal.code,
       text,

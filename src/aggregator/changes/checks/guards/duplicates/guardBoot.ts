@@ -6,7 +6,7 @@ import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import { checkMessages } from '../../findings/findingMessages.ts';
 import { guardMessages as messages } from '../guardMessages.ts';
 import { requestedHaState } from '../nodes/stoppedGuests.ts';
-import { refuseIfStrict } from '../notChecked.ts';
+import { reportUnchecked } from '../notChecked.ts';
 import { type Refusal, refuse } from '../rules.ts';
 import { type CopyAddress, copyOf, originalOf } from './copyReader.ts';
 import { guardRun } from './runRules.ts';
@@ -63,7 +63,7 @@ async function guardUnlisted(probe: ClusterProbe, guest: CopyAddress): Promise<R
   if ((await probe.facts()).hasMalformedGuests)
     return refuse(code, messages.guestListMalformed(), messages.retryRead());
   const text = messages.bootGuestHidden({ guest: guestLabel(guest) });
-  return refuseIfStrict(probe.api, {
+  return reportUnchecked(probe.api, {
     finding: checkMessages.copiesUnchecked.finding(),
     code,
     text,

@@ -1,35 +1,33 @@
 import type { Clock } from '../../../../../base/clock.ts';
-import { joinSentences } from '../../../../../base/text.ts';
-import type { OutageRisk, OutageRiskKind } from '../../../../../contract/model/nodeOutage.ts';
+import type { OutageRisk } from '../../../../../contract/model/nodeOutage.ts';
 import type { Effect } from '../../../../../contract/operate/effects.ts';
+import type { RiskKind } from '../../../../../contract/operate/risks.ts';
 import { checkOutage } from '../../../../../ha/prediction/checkOutage.ts';
 import type { RunItemRecord, RunStore } from '../../../../store/repositories/runRepository.ts';
 import type { RetryOnStoreOutage } from '../../../execution/runs/storeRetry.ts';
 import type { IntentCluster, WorkInProgress } from '../../../facts/clusterAccess.ts';
-import type { ReadIntentSettings } from '../../../facts/intentSettings.ts';
-import { outageMessages as messages } from './outageMessages.ts';
+import { toRiskFinding } from '../../findings/outageRiskFindings.ts';
+import { refuseRisks } from '../refuseRisks.ts';
+import type { Refusal } from '../rules.ts';
 import { readOutageInputs, withWorkInProgress } from './readOutageInputs.ts';
 
 /** Decides whether a step may power off a node, and keeps two such steps from relying on each other's node. */
 
 export interface OutageRequest {
   readonly node: string;
-  /** `undefined` for a request in the form of release 0.3.0, which only `enforceNodeSafety` refuses. */
-  readonly acceptedRisks: readonly OutageRiskKind[] | undefined;
+  readonly acceptedRisks: readonly RiskKind[];
 }
 
 export interface OutageGuardOptions {
   readonly cluster: IntentCluster;
   readonly clock: Clock;
-  readonly settings: ReadIntentSettings;
   readonly withStoreRetry: RetryOnStoreOutage;
 }
 
 export interface OutageDecision {
   readonly risks: OutageRisk[];
-  readonly isEnforced: boolean;
   /** Why the step must not be sent, or `null` if it may. */
-  readonly refusal: string | null;
+  readonly refusal: Refusal | null;
   /** Returns whether the decision is too old to act on, for example because the store was unavailable since. */
   isOutdated(): boolean;
 }
@@ -37,9 +35,14 @@ export interface OutageDecision {
 const maxDecisionAgeMs = 10_000;
 
 /** Returns what must be decided for a change with these effects, if it takes its node away. */
-export function outageOf(effects: readonly Effect[], node: string | null): OutageRequest | undefined {
-  const effect = effects.find((candidate) => candidate.kind === 'takeNodeAway');
-  return effect && node !== null ? { node, acceptedRisks: effect.acceptedRisks } : undefined;
+export function outageOf(
+  effects: readonly Effect[],
+  node: string | null,
+  acceptedRisks: readonly RiskKind[],
+): OutageRequest | undefined {
+  return node !== null && effects.some(({ kind }) => kind === 'takeNodeAway')
+    ? { node, acceptedRisks }
+    : undefined;
 }
 
 /** Returns the decision that a step would get now. */
@@ -72,30 +75,19 @@ export async function claimOutage(
   }
 }
 
-/** Joins the texts of risks. */
-export function describeRisks(risks: readonly OutageRisk[]): string {
-  return joinSentences(...risks.map(({ text }) => text));
-}
-
 /** Reads the cluster, and returns a function that decides with any work that has started since. */
 async function prepareDecision(
   { node, acceptedRisks }: OutageRequest,
-  { cluster, clock, settings, withStoreRetry }: OutageGuardOptions,
+  { cluster, clock }: OutageGuardOptions,
 ): Promise<(work: WorkInProgress | null | undefined) => OutageDecision> {
-  const isEnforced =
-    acceptedRisks !== undefined || (await withStoreRetry(settings)).enforcesNodeSafety === true;
   const inputs = await readOutageInputs(cluster, clock);
   const readAtMs = clock.monotonicMs();
-  const accepted = new Set<string>(acceptedRisks);
   return (work) => {
     const { risks } = checkOutage(withWorkInProgress(inputs, work), node);
-    const refused = risks.filter(({ kind }) => isEnforced && !accepted.has(kind));
-    const kinds = JSON.stringify([...new Set(risks.map(({ kind }) => kind))]);
     return {
       risks,
-      isEnforced,
-      refusal: refused.length === 0 ? null : messages.refused({ risks: describeRisks(refused), kinds }),
-      isOutdated: () => isEnforced && clock.monotonicMs() - readAtMs > maxDecisionAgeMs,
+      refusal: refuseRisks(risks.map(toRiskFinding), acceptedRisks),
+      isOutdated: () => clock.monotonicMs() - readAtMs > maxDecisionAgeMs,
     };
   };
 }

@@ -2,12 +2,6 @@ import { defineFindings, unchecked, weakens } from '../../../../../contract/oper
 
 /** Texts about the risks and side effects of rebooting or shutting down a node. */
 export const outageMessages = defineFindings('nodeOutage', {
-  refused:
-    '{risks} Resolve this first, or repeat the step with the option "accept_risks": {kinds} (--accept-risks).',
-  willProceed:
-    '{risks} The step will not be refused, because "enforceNodeSafety" is off and it has no "accept_risks" option.',
-  accepted: 'This risk was accepted: {risks}',
-  notAccepted: 'The step was sent despite this risk: {risks}',
   checkOutdated: 'The step was delayed after its safety check, so it was not sent. Try again.',
   startAtBoot: weakens(
     'Start at boot',

@@ -10,7 +10,7 @@ import { haSid } from '../../feasibility/haConsequences.ts';
 import { checkMessages } from '../../findings/findingMessages.ts';
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import { guardMessages } from '../guardMessages.ts';
-import { refuseIfStrict, toSeeAllGuests } from '../notChecked.ts';
+import { reportUnchecked, toSeeAllGuests } from '../notChecked.ts';
 import { type Refusal, refuse } from '../rules.ts';
 import { guardReplicaOverwrite } from './replicaRules.ts';
 
@@ -42,7 +42,7 @@ export async function guardHiddenMoves(probe: ClusterProbe): Promise<Refusal | n
   if (nodes.length === 1 || ha.resources?.length === 0 || (await listsAllGuests(probe))) return null;
   return hasMalformedGuests
     ? refuseMalformedGuests()
-    : refuseIfStrict(probe.api, {
+    : reportUnchecked(probe.api, {
         finding: checkMessages.replicaUnchecked.finding(),
         code,
         text: guardMessages.haGuestsHidden(),

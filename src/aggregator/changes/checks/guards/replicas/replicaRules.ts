@@ -13,7 +13,7 @@ import { findJob, type Guest, requireJob, targetBlocker } from '../../replicatio
 import { replicationStepMessages as messages } from '../../replication/replicationStepMessages.ts';
 import { areVolumesLeftToRoot, listLeftovers, readLocalDisks } from '../../replication/replicaVolumes.ts';
 import { hiddenVolumeUsers, unreadableGuestsBlocker } from '../guestData/volumeFindings.ts';
-import { refuseIfStrict } from '../notChecked.ts';
+import { reportUnchecked } from '../notChecked.ts';
 import { firstRefusal, type Refusal, type Rules, refuse } from '../rules.ts';
 import { findHiddenReplica, findReplicaRisk } from './replicaRisk.ts';
 
@@ -101,7 +101,9 @@ export async function guardReplicaOverwrite(
   if (acceptsNewerData && !risk.isUnlisted) return null;
   const hidden = isOffline ? null : await findHiddenReplica(probe, guest, target);
   if (hidden !== null && (acceptsNewerData || (isRoutineMove && (job.last_sync || risk.isUnlisted))))
-    return isMigration && (await isOnlyPredicted(probe)) ? null : refuseIfStrict(probe.api, hidden);
+    return isMigration && (await isOnlyPredicted(probe))
+      ? null
+      : reportUnchecked(probe.api, { ...hidden, deletesNothing: !acceptsNewerData });
   const code = 'replica_may_be_newer';
   // Giving up newer data does not cover the only copy of a disk, which that list would show.
   if (risk.isUnlisted && hidden === null) return refuse(code, risk.text, messages.retryListing({ target }));
@@ -150,6 +152,6 @@ async function findReplicaUser({ probe, guest, target }: Replica): Promise<Refus
   }
   return (
     unreadableGuestsBlocker({ unreadable: others.filter((other) => !found.has(other)) }) ??
-    ((await listsAllGuests(probe)) ? null : refuseIfStrict(probe.api, hiddenVolumeUsers()))
+    ((await listsAllGuests(probe)) ? null : reportUnchecked(probe.api, hiddenVolumeUsers()))
   );
 }

@@ -3,8 +3,10 @@ import type { Clock } from '../../../../../base/clock.ts';
 import { joinSentences } from '../../../../../base/text.ts';
 import { type IntentDiff, parseDiff } from '../../../../../contract/intent/diff.ts';
 import { reasonCodes } from '../../../../../contract/intent/reasonCodes.ts';
+import type { Finding } from '../../../../../contract/operate/finding.ts';
 import type { OperationStep } from '../../../../../contract/operate/operationRoutes.ts';
 import { downloadKinds } from '../../../../../contract/operate/preparations.ts';
+import { accepting, type RiskKind } from '../../../../../contract/operate/risks.ts';
 import { isSameActor } from '../../../../store/accounts/actorNames.ts';
 import type { AuditJournal } from '../../../../store/audit/auditJournal.ts';
 import type { IntentPlanRow } from '../../../../store/database/schema.ts';
@@ -13,6 +15,8 @@ import type { RunWithItems } from '../../../../store/repositories/runRepository.
 import { diffsHash } from '../../../checks/documentEntries/planHash.ts';
 import { resolveEntry } from '../../../checks/documentEntries/resolveEntry.ts';
 import { setupMessages } from '../../../checks/documentEntries/setupMessages.ts';
+import { type CheckedEntry, findingsIn } from '../../../checks/findings/checkResult.ts';
+import { requireAcceptedRisks } from '../../../checks/guards/refuseRisks.ts';
 import { finishItem } from '../../../execution/runs/auditedItem.ts';
 import type { RunEngine } from '../../../execution/runs/runEngine.ts';
 import type { TaskRunner } from '../../../execution/tasks/taskRunner.ts';
@@ -51,6 +55,7 @@ export interface ApplyCommand {
   readonly runUuid: string;
   readonly diffs: readonly IntentDiff[];
   readonly planHash: string | null;
+  readonly acceptedRisks?: readonly RiskKind[] | undefined;
 }
 
 /**
@@ -66,8 +71,8 @@ export class ApplyService {
 
   /**
    * Starts a run, or returns the run that the same request started earlier. Rejects with {@link ChangeRejectedError} before
-   * any change: 403 when write access is disabled, 409 when the run ID was used for another request or the plan is no
-   * longer valid.
+   * any change: 403 when write access is disabled, 409 when the run ID was used for another request, the plan is no
+   * longer valid, or a risk is not accepted.
    */
   async start(cluster: IntentCluster, actor: IntentActor, command: ApplyCommand): Promise<RunWithItems> {
     const { store, runs } = this.#options;
@@ -101,6 +106,12 @@ export class ApplyService {
         joinSentences(blockedEntry.message, changeServiceMessages.nothingChanged()),
       );
     requireSecrets(plan);
+    const { acceptedRisks = [] } = command;
+    requireAcceptedRisks(
+      appliedFindings(plan.verdicts),
+      acceptedRisks,
+      changeServiceMessages.nothingChanged(),
+    );
     return runs.begin(
       {
         uuid: command.runUuid,
@@ -120,7 +131,13 @@ export class ApplyService {
           if (step !== undefined) {
             const vmid = await findReplacedGuest(step, plan, cluster);
             if (vmid === undefined)
-              return this.#options.executeOperation(item, step, control, cluster, actor);
+              return this.#options.executeOperation(
+                item,
+                accepting(step, acceptedRisks),
+                control,
+                cluster,
+                actor,
+              );
             return finishItem(
               item,
               this.#options.clock,
@@ -188,6 +205,13 @@ export class ApplyService {
       );
     return plan;
   }
+}
+
+/** A deletion only becomes a request, whose approval accepts its risks. */
+function appliedFindings(verdicts: readonly CheckedEntry[]): Finding[] {
+  return verdicts.flatMap(({ op, verdict, findings }) =>
+    op === 'delete' || verdict === 'blocked' ? [] : findingsIn(findings),
+  );
 }
 
 function requireSecrets({ changes }: Plan): void {

@@ -72,11 +72,10 @@ export const backup = guestOperation(declaration, {
   async findings(guest, api, options) {
     const risk =
       options && options.protected !== true ? await findPruningRisk(api, guest, options.storage) : null;
-    return [
-      ...mountWarnings(api, guest, options?.storage),
-      ...(risk === null ? [] : [explain(checkMessages.prunedByOthers.finding(), risk)]),
-    ];
+    return risk === null ? [] : [explain(checkMessages.prunedByOthers.finding(), risk)];
   },
+
+  risks: (guest, { storage }, { api }) => mountWarnings(api, guest, storage),
 
   async extraParams({ node }, { storage, at_limit: atLimit, job: id }, { api }) {
     const job = id === undefined ? undefined : (await readJob(api, id)).job;

@@ -49,6 +49,7 @@ function listTargets(
 export const moveDisk = guestOperation(declaration, {
   isIdempotent: true,
   cancelHint: guestStepMessages.diskMoveCanceled(),
+  withoutDeletion: (options) => ({ ...options, keep_original: true }),
 
   isInDesiredState: async (guest, { disk, storage }, api) =>
     guest.lock === null &&

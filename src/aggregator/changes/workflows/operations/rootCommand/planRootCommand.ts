@@ -43,7 +43,6 @@ const root: IntentActor = {
 const rootSettings: IntentSettings = {
   writesEnabled: true,
   allowsWrites: () => true,
-  enforcesNodeSafety: true,
   selfApprovalAllowed: false,
   warnPlaintextPassword: true,
   requestTtlDays: 0,
@@ -102,7 +101,7 @@ export async function planRootCommand(
   let lines: (string | null)[] = [];
   let ownNode: string | null = null;
   for (const step of steps.map(parseStep)) {
-    const { operation, options } = step;
+    const { operation } = step;
     if (!hasRootCommand(operation))
       throw new ChangeRejectedError(422, 'no_root_command', messages.noCommand());
     let checked = await checkStep(step, checkOptions);
@@ -112,12 +111,12 @@ export async function planRootCommand(
     const result = await toStepCheck(step, checked, checkOptions, probe);
     results.push(result);
     if (result.verdict !== 'ready' || !('subject' in checked)) continue;
-    const { subject } = checked;
+    const { subject, options } = checked;
     const call = await operation.call(subject, options, context);
     const combined = jobEdit.add(call);
     if (combined !== null) lines = [];
     const own = pveshLine(combined ?? (lines.length === 0 ? call : withoutDigest(call)));
-    lines.push(...((await operation.rootCommands?.(own, subject, options, api)) ?? [own]));
+    lines.push(...((await operation.rootCommands?.(own, subject, options, api, call)) ?? [own]));
     ownNode ??= subject.node;
   }
   if (lines.includes(null)) throw new ChangeRejectedError(422, 'no_root_command', messages.notPrintable());
