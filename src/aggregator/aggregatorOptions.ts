@@ -89,8 +89,6 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
 export interface WriteServices extends PersonAccess {
   /** `approvals.peopleOnly` of the configuration. */
   readonly requiresPersonToApprove: boolean;
-  /** `approvals.strict` of the configuration. */
-  readonly hasStrictApprovals: boolean;
   /** Returns whether one person runs the aggregator, and may allow self-approval. */
   readonly hasSingleUser: () => boolean;
   readonly requesters: Requesters;

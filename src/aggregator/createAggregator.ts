@@ -163,7 +163,6 @@ export function createAggregator(options: AggregatorOptions): Aggregator {
     configuredKeys: writeServices?.configuredKeys ?? null,
     keys,
     clusters: collector.readers,
-    hasStrictApprovals: writeServices?.hasStrictApprovals === true,
     hasSingleUser: () => writeServices?.hasSingleUser() === true,
     withdrawVoidApprovals: async () => (await loadIntent())?.approvers.withdrawAllVoid(),
     bootstrapSecret: writeServices?.bootstrapSecret ?? null,

@@ -102,7 +102,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
           clock: input.clock,
           logger: input.logger,
           secrets,
-          forbidsSelfApproval: config.approvals.strict,
+          hadStrictApprovals: config.approvals.strict === true,
           toleratesOutage: true,
         });
   // Clients compare stored timestamps with the server time, so both must come from the same clock.

@@ -46,7 +46,6 @@ export async function openWriteServices(
   return {
     store,
     requiresPersonToApprove: config.approvals.peopleOnly,
-    hasStrictApprovals: config.approvals.strict,
     hasSingleUser: () =>
       hasSingleUser({ ...config, apiKeys: configuredKeys.identities }, keyRing.keys, clock.now()),
     requesters: {
@@ -94,7 +93,6 @@ function readIntentSettings({ settings, people }: Store, approvals: ApprovalsCon
       writesEnabled: current.netbox_to_proxmox_enabled,
       selfApprovalAllowed: current.intent_apply_authorization_self_approve_allowed,
       people: await people.list(),
-      hasStrictApprovals: approvals.strict,
       requiresPersonToApprove: approvals.peopleOnly,
       trustedNetBoxActors: approvals.trustedNetBoxActors,
       warnPlaintextPassword: current.intent_warn_plaintext_password,

@@ -30,7 +30,8 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   clusters: 'comma-separated clusters that the new key is limited to (create; default: all)',
   label: 'label for the new key (bootstrap, create)',
   expiresInDays: 'lifetime of the new key (create)',
-  id: 'ID of the key (rotate, revoke)',
+  id: 'ID of the key (rotate, revoke, confirm)',
+  allSuspendedKeys: 'select all suspended keys (confirm)',
   allowLastAdminKey: 'allow revoking the last admin key (revoke)',
   actionsHeading: 'Actions:',
   list: 'list all keys',
@@ -38,6 +39,7 @@ export const cliHelpMessages = defineMessages('cliHelp', {
   create: 'create another key; the secret is shown only once',
   rotate: "replace a key's secret; the old one stops working immediately",
   revoke: 'revoke a key permanently',
+  confirm: 'accept a key again that a restore of the store has suspended',
   permissionList:
     'Permissions: {permissions}\nEvery key needs "view", because the other permissions do not work without it.',
 

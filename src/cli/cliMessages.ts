@@ -45,6 +45,8 @@ export const cliMessages = defineMessages('cli', {
   keyClusters: 'limited to {clusters}',
   invalidExpiry: '--expires-in-days must be a number from 1 to 3650.',
   noKeys: 'There are no keys yet. Run "keys bootstrap" to create the first one.',
+  noSuspendedKeys: 'No key is suspended.',
+  allOnlyOnConfirm: '--all works only with "confirm", and not together with --id. Remove one of them.',
   keyCreated: 'created {date} by {actor}',
   keyExpires: 'expires {date}',
   keyLastUsed: 'last used {date}',

@@ -1,13 +1,8 @@
-import { isUsable, type StoredKey } from '../aggregator/store/accounts/keyRepository.ts';
+import { keyStateOf, type StoredKey } from '../aggregator/store/accounts/keyRepository.ts';
 import type { Store } from '../aggregator/store/store.ts';
 import { dayMs } from '../base/units.ts';
 import { clusterListSchema } from '../contract/access/accessSchemas.ts';
 import { expandRoles, roleListSchema, roles } from '../contract/access/roles.ts';
-import {
-  addsKeyHolder,
-  strictApprovalsMessages as strict,
-  strictApprovalsSetting,
-} from '../contract/access/strictApprovals.ts';
 import {
   actorSchema,
   permissionListSchema,
@@ -16,15 +11,7 @@ import {
 } from '../contract/intent/permissions.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import { cliMessages } from './cliMessages.ts';
-import {
-  collect,
-  createCommand,
-  helpSection,
-  parseOptions,
-  printNotes,
-  UsageError,
-  warn,
-} from './commandLine.ts';
+import { collect, createCommand, helpSection, parseOptions, UsageError, warn } from './commandLine.ts';
 import { loadStoreConfig, readConfigFile, requireClusters, warnAboutUnknownClusters } from './configFile.ts';
 import { commandLineActor, withStore } from './withStore.ts';
 
@@ -44,7 +31,7 @@ export interface KeysCommand {
   run(store: Pick<Store, 'keys'>, nowMs: number, warn: (text: string) => void): Promise<string>;
 }
 
-const actions = ['list', 'bootstrap', 'create', 'rotate', 'revoke'] as const;
+const actions = ['list', 'bootstrap', 'create', 'rotate', 'revoke', 'confirm'] as const;
 
 interface KeysOptions {
   readonly config?: string;
@@ -55,6 +42,7 @@ interface KeysOptions {
   readonly label?: string;
   readonly expiresInDays?: string;
   readonly id?: string;
+  readonly all?: true;
   readonly evenLast?: true;
 }
 
@@ -68,18 +56,7 @@ export async function runKeysCommand(args: readonly string[]): Promise<number> {
   const config = loadStoreConfig(command.config);
   const output = await withStore(config, async (store) => {
     await warnAboutUnknownClusters(file, clusters, store);
-    const before = await store.keys.list();
-    const text = await command.run(store, store.clock.now(), warn);
-    const added = (await store.keys.list()).find((key) => !before.some(({ id }) => id === key.id));
-    const existing = [...config.apiKeys, ...before.filter((key) => isUsable(key, store.clock.now()))];
-    if (!config.approvals.strict && added !== undefined && addsKeyHolder(added, existing))
-      printNotes(
-        strict.offer(),
-        strict.instructions(),
-        ...strictApprovalsSetting.split('\n'),
-        strict.effect(),
-      );
-    return text;
+    return command.run(store, store.clock.now(), warn);
   });
   process.stdout.write(output);
   return 0;
@@ -104,6 +81,7 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
     .option('--label <TEXT>', help.label())
     .option('--expires-in-days <N>', help.expiresInDays())
     .option('--id <ID>', help.id())
+    .option('--all', help.allSuspendedKeys())
     .option('--even-last', help.allowLastAdminKey())
     .addHelpText('after', helpSection(help.actionsHeading(), actionHelp))
     .addHelpText('after', `\n${help.permissionList({ permissions: permissions.join(', ') })}`);
@@ -114,6 +92,8 @@ export function readKeysCommand(args: readonly string[]): KeysCommand | null {
   if (values.config === undefined) throw new UsageError(cliMessages.configRequired());
   if (values.clusters !== undefined && action !== 'create')
     throw new UsageError(cliMessages.clustersOnlyOnCreate());
+  if (values.all && (action !== 'confirm' || values.id !== undefined))
+    throw new UsageError(cliMessages.allOnlyOnConfirm());
   return { config: values.config, clusters: parseClustersOption(values), run: parseAction(action, values) };
 }
 
@@ -160,6 +140,16 @@ function parseAction(action: string, values: KeysOptions): KeysCommand['run'] {
       return async ({ keys }, nowMs) => {
         const key = await keys.revoke(keyId, auditActor, values.evenLast !== true);
         return `${formatKey(key, nowMs)}\n`;
+      };
+    }
+    case 'confirm': {
+      const keyId = values.all ? null : id();
+      return async ({ keys }, nowMs) => {
+        const suspended = (await keys.list()).filter((key) => keyStateOf(key, nowMs) === 'suspended');
+        let output = '';
+        for (const each of keyId === null ? suspended.map((key) => key.id) : [keyId])
+          output += `${formatKey(await keys.confirm(each, auditActor), nowMs)}\n`;
+        return output || `${cliMessages.noSuspendedKeys()}\n`;
       };
     }
     default:
@@ -209,10 +199,9 @@ async function keyOutput(create: () => Promise<{ readonly key: string }>): Promi
 }
 
 function formatKey(key: StoredKey, nowMs: number): string {
-  const state = key.revokedAtMs !== null ? 'revoked' : isUsable(key, nowMs) ? 'active' : 'expired';
   const parts = [
     key.id,
-    state.padEnd(7),
+    keyStateOf(key, nowMs).padEnd(9),
     key.actor,
     key.permissions.join(','),
     cliMessages.keyCreated({ date: formatDate(key.createdAtMs), actor: key.createdBy }),

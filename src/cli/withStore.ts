@@ -46,7 +46,7 @@ export async function withStore<T>(
     clock: systemClock,
     logger: createCliLogger(secrets, logLevel),
     secrets,
-    forbidsSelfApproval: config.approvals.strict,
+    hadStrictApprovals: config.approvals.strict === true,
   });
   try {
     return await use(store);

@@ -82,7 +82,8 @@ describeOnEngines('the backup command', (stores) => {
         (await restored.request(miraKey, 'POST', '/auth/keys', { actor: 'b', permissions: ['view'] })).status,
         201,
       );
-      assert.equal((await restored.request(key, 'GET', '/audit/verify')).body.intact, true);
+      assert.equal((await restored.request(key, 'GET', '/me')).status, 401);
+      assert.equal((await restored.request(miraKey, 'GET', '/audit/verify')).body.intact, true);
     } finally {
       await restored.opened.dispose();
     }

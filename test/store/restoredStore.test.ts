@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { findPostgres } from '../../scripts/lib/postgres.mjs';
 import { rollingMessages } from '../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
+import { apiKeyMessages } from '../../src/aggregator/store/accounts/apiKeyMessages.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
 import { serviceKey } from '../service/harness.ts';
 import {
@@ -90,6 +91,48 @@ describeOnEngines('a restored backup', (stores) => {
     await signIn();
     await service.restart({ store });
     assert.deepEqual([isWarning(), (await browser.request('GET', '/me')).status], [true, 200]);
+  });
+
+  it('accepts a stored key only after it was confirmed or rotated on the server', async () => {
+    const create = async (actor: string): Promise<{ id: string; raw_key: string }> =>
+      (await asRoot('POST', '/auth/keys', { actor, roles: ['administrator'] })).json();
+    const left = await create('left');
+    const leaked = await create('leaked');
+    const kept = await create('kept');
+    const other = await create('other');
+    const statuses = () =>
+      Promise.all(
+        [left, leaked, kept, other].map(
+          async (key) => (await service.request(key.raw_key, 'GET', '/me')).status,
+        ),
+      );
+    const store = await copyStore();
+    await asRoot('DELETE', `/auth/keys/${left.id}`);
+    await asRoot('POST', `/auth/keys/${leaked.id}/rotate`);
+    await service.restart({});
+    assert.deepEqual(await statuses(), [401, 401, 200, 200]);
+
+    await service.restart({ store });
+    assert.deepEqual(await statuses(), [401, 401, 401, 401]);
+    assert.equal(
+      (await service.request(kept.raw_key, 'GET', '/me')).json().detail,
+      apiKeyMessages.suspended(),
+    );
+    const config = path.join(folder, 'restored.json');
+    writeFileSync(config, JSON.stringify({ clusters: [], store }));
+    const onServer = async (...args: string[]): Promise<string> => {
+      const { code, stdout, stderr } = await runCommand(['keys', ...args, '--config', config]);
+      assert.equal(code, 0, stderr);
+      await service.opened.writeServices?.keyRing.refresh();
+      return stdout.trim();
+    };
+    await onServer('revoke', '--id', left.id);
+    const rotated = await onServer('rotate', '--id', leaked.id);
+    assert.equal((await service.request(rotated, 'GET', '/me')).status, 200);
+    await onServer('confirm', '--id', kept.id);
+    assert.deepEqual(await statuses(), [401, 401, 200, 401]);
+    await onServer('confirm', '--all');
+    assert.deepEqual(await statuses(), [401, 401, 200, 200]);
   });
 
   it('does not continue a bulk run or an execution that was in progress', async () => {

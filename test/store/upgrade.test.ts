@@ -5,7 +5,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { sql } from 'kysely';
 import { findPostgres } from '../../scripts/lib/postgres.mjs';
+import { openStore } from '../../src/aggregator/store/openStore.ts';
 import { schemaStateOf } from '../../src/aggregator/store/schema/migrations.ts';
+import { nullLogger } from '../../src/base/logger.ts';
 import { checkStore } from '../../src/cli/check/checkStore.ts';
 import { runCommand } from '../support/runCommand.ts';
 import { describeOnEngines } from './support/engines.ts';
@@ -50,6 +52,60 @@ describeOnEngines('migrating a store', (stores) => {
 
   it('does not happen if the backup fails', async () => {
     assert.equal(await upgrade(path.join(folder, 'config.json', 'backups')), 'older');
+  });
+
+  for (const hadStrictApprovals of [true, false])
+    it(`leaves self-approval as it was ${hadStrictApprovals ? 'with' : 'without'} approvals.strict`, async () => {
+      const location = await stores.next();
+      const old = await stores.open(location);
+      const allow = { intent_apply_authorization_self_approve_allowed: true };
+      await old.settings.change(allow, { actor: 'ada', keyId: null });
+      await undoMigrations(old, '006');
+      await (
+        await openStore(location, {
+          clock: stores.clock,
+          logger: nullLogger,
+          secrets: [],
+          hadStrictApprovals,
+        })
+      ).close();
+      const settings = await (await stores.open(location)).settings.read();
+      assert.equal(settings.intent_apply_authorization_self_approve_allowed, !hadStrictApprovals);
+    });
+
+  it("keeps the issuer of an approver's key, and voids only an approval that was not read from NetBox", async () => {
+    const location = await stores.next();
+    const old = await stores.open(location);
+    for (const [vmid, authorizer] of [
+      [101, 'tom'],
+      [102, 'netbox - approved there'],
+    ] as const) {
+      const times = { created_at_ms: 1, updated_at_ms: 1, expires_at_ms: 2 };
+      const guest = { cluster: 'lab', vmid, node: 'pve1', kind: 'qemu', snapshot_json: '{}' } as const;
+      const approval = { state: 'approved', authorizer, approved_material: 'reviewed' } as const;
+      const { id } = await old.db
+        .insertInto('deletion_requests')
+        .values({ action: 'destroy', requested_by: 'mira', ...guest, ...approval, ...times })
+        .returning('id')
+        .executeTakeFirstOrThrow();
+      await old.db
+        .insertInto('deletion_history')
+        .values({
+          request_id: id,
+          seq: 1,
+          at_ms: 1,
+          from_state: 'pending',
+          to_state: 'approved',
+          key_made_by: 'ada',
+        })
+        .execute();
+    }
+    await undoMigrations(old, '006');
+    const { db } = await stores.open(location);
+    assert.partialDeepStrictEqual(
+      await db.selectFrom('deletion_requests').selectAll().orderBy('vmid').execute(),
+      [{ approver_issuers_json: '["ada"]', approved_material: 'reviewed' }, { approved_material: null }],
+    );
   });
 
   if (stores.engine === 'PostgreSQL')

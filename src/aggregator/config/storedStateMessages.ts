@@ -4,8 +4,9 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const storedStateMessages = defineMessages('storedState', {
   restored: "The aggregator's store was restored from a backup",
   restoredExplanation:
-    'Approvals have returned to pending, sessions have ended, and runs are paused. Keys that were revoked after the backup work again, and write access is as it was then.',
-  restoredNextStep: 'Review the keys, the write access, the approval requests and the paused runs.',
+    'Approvals have returned to pending, sessions have ended, and runs are paused. The stored keys were suspended, because some may have been revoked or rotated since. Write access is as it was at the time of the backup.',
+  restoredNextStep:
+    'Run "proxbox-aggregator keys confirm" on the server for the keys that are still valid. Review the write access, the approval requests and the paused runs.',
 
   protectionLost: 'The protection level of {cluster} may no longer apply',
   protectionLostExplanation:

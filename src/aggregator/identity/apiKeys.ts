@@ -56,6 +56,8 @@ export interface ApiKeyVerifier {
   verify(presented: string, bypassCache: boolean): Promise<KeyIdentity | null>;
   /** Like {@link verify}, for the digest of a key that was verified earlier. */
   findByDigest(digest: string, bypassCache: boolean): Promise<KeyIdentity | null>;
+  /** Whether {@link verify} has rejected a key only because a restore of the store suspended it. */
+  isSuspended?(presented: string): boolean;
   /** Fires with the ID of a key that became invalid, so that its streams can be closed. */
   readonly onDidRevoke: Event<string>;
 }
@@ -142,6 +144,7 @@ export function combineVerifiers(first: ApiKeyVerifier, second: ApiKeyVerifier):
     async findByDigest(digest, bypassCache) {
       return (await first.findByDigest(digest, bypassCache)) ?? second.findByDigest(digest, bypassCache);
     },
+    isSuspended: (presented) => [first, second].some((each) => each.isSuspended?.(presented)),
     onDidRevoke: (listener) => {
       const subscriptions = [first.onDidRevoke(listener), second.onDidRevoke(listener)];
       return { dispose: () => subscriptions.forEach((subscription) => void subscription.dispose()) };

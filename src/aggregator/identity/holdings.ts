@@ -1,6 +1,6 @@
 import type { KeyReference } from '../../contract/access/accessRoutes.ts';
 import { parseDelegatedActor } from '../../contract/intent/delegatedActor.ts';
-import { isUsable, type StoredKey } from '../store/accounts/keyRepository.ts';
+import { isCurrent, type StoredKey } from '../store/accounts/keyRepository.ts';
 import type { Person } from '../store/accounts/personRepository.ts';
 import type { AnyRequestRecord } from '../store/repositories/approvalRequestRepository.ts';
 import { isPluginKey, type KeyIdentity } from './apiKeys.ts';
@@ -9,7 +9,7 @@ import { belongsTo, isLinkedKey } from './samePerson.ts';
 
 /** Determines which keys and open requests belong to whom. */
 
-/** A key that gives access now. */
+/** A key that gives access now, or will once its suspension ends. */
 export interface ValidKey extends Pick<KeyIdentity, 'id' | 'actor' | 'permissions' | 'issuers'> {
   /** Whether it is in the configuration file, where no route can revoke it. */
   readonly isConfigured: boolean;
@@ -43,7 +43,7 @@ export function listValidKeys(
   return [
     ...configured.map((key) => ({ ...key, isConfigured: true })),
     ...stored
-      .filter((key) => isUsable(key, nowMs))
+      .filter((key) => isCurrent(key, nowMs))
       .map((key) => ({ ...key, issuers: traceIssuers(key, stored), isConfigured: false })),
   ];
 }

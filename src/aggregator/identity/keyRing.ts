@@ -5,7 +5,7 @@ import type { Logger } from '../../base/logger.ts';
 import { Poller } from '../../base/poller.ts';
 import { untilTick } from '../../base/sharedTick.ts';
 import { keyIdOf, matchesDigest } from '../store/accounts/keyFormat.ts';
-import { isUsable, type KeyRepository, type StoredKey } from '../store/accounts/keyRepository.ts';
+import { isUsable, type KeyRepository, keyStateOf, type StoredKey } from '../store/accounts/keyRepository.ts';
 import type { StoreChanges } from '../store/changes/storeChanges.ts';
 import { StoreReader, untilChanged } from '../store/changes/storeReader.ts';
 import type { ApiKeyVerifier, KeyIdentity } from './apiKeys.ts';
@@ -102,6 +102,15 @@ export class KeyRing implements ApiKeyVerifier, Disposable {
     const identity = this.#identityOf(stored);
     if (identity !== null) this.#usedIds.add(id);
     return identity;
+  }
+
+  isSuspended(presented: string): boolean {
+    const stored = this.#keysById.get(keyIdOf(presented));
+    return (
+      stored !== undefined &&
+      matchesDigest(presented, stored.digest) &&
+      keyStateOf(stored, this.#options.clock.now()) === 'suspended'
+    );
   }
 
   async findByDigest(digest: string, bypassCache: boolean): Promise<KeyIdentity | null> {

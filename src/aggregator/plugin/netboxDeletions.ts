@@ -5,10 +5,11 @@ import { ChangeRejectedError } from '../changes/facts/changeRejectedError.ts';
 import { type IntentActor, onBehalfOf } from '../changes/facts/intentActor.ts';
 import { decidePermission } from '../changes/workflows/approvals/decidePermission.ts';
 import { isPersonalKey, isTrustedNetBox } from '../changes/workflows/approvals/keyTrust.ts';
-import { mayBeRequester, netboxApproverName } from '../changes/workflows/approvals/requester.ts';
+import { netboxApproverName } from '../changes/workflows/approvals/requester.ts';
 import { requireTarget } from '../changes/workflows/approvals/requestGuards.ts';
 import type { IntentService } from '../changes/workflows/intentService.ts';
 import type { ResolvedDeletion } from './changes/guestResolver.ts';
+import { findApprovalGap, isApprovedInNetBox } from './netboxApproval.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
 
 /** Handles guest deletions that were approved in NetBox. */
@@ -21,8 +22,8 @@ export interface NetBoxDeletionsOptions {
 
 /**
  * Handles deletions that were approved in NetBox. Each becomes an ordinary approval request in the name of the NetBox
- * user who requested it. If the key passes {@link isTrustedNetBox} and has permission to
- * approve, the request is approved automatically on behalf of NetBox's approver.
+ * user who requested it. If the key passes {@link isTrustedNetBox} and has permission to approve, an approval that
+ * is read from NetBox approves that request too.
  */
 export class NetBoxDeletions {
   readonly #options: NetBoxDeletionsOptions;
@@ -53,31 +54,29 @@ export class NetBoxDeletions {
       return { upid: record.upid, run_uuid: record.executor_run_uuid ?? '' };
     }
     const deletion = await this.#options.resolve(target, netboxId);
-    const id = await this.#findOrCreateRequest(
-      deletion,
-      pluginBackendMessages.approvedInNetBox({ id: netboxId }),
-      target,
-      actor,
-    );
+    if (deletion.request?.state === 'rejected')
+      throw new ChangeRejectedError(
+        409,
+        'rejected_in_netbox',
+        pluginBackendMessages.rejectedInNetBox({ id: netboxId }),
+      );
+    const reason = isApprovedInNetBox(deletion.request)
+      ? pluginBackendMessages.approvedInNetBox({ id: netboxId })
+      : pluginBackendMessages.requestedInNetBox();
+    const id = await this.#findOrCreateRequest(deletion, reason, target, actor);
     const request = await approvals.find(id);
     // The open request of this key may be a rollback or a restore, which NetBox's approval does not cover.
     requireTarget(request, target);
     if (request.state === 'pending') {
-      const { approver = null, isSelfApproved = false } = deletion.request ?? {};
-      const isSamePerson =
-        isSelfApproved || (approver !== null && mayBeRequester(approver, request, rules.people));
-      const lacksSecondPerson =
-        rules.requiresPersonToApprove === true || (isSamePerson && !rules.selfApprovalAllowed);
-      if (!isTrusted || !actor.has(decidePermission) || lacksSecondPerson)
+      const canApprove = actor.has(decidePermission) && rules.requiresPersonToApprove !== true;
+      const gap = isTrusted
+        ? findApprovalGap(deletion.request, request, rules)
+        : pluginBackendMessages.trustHint({ actor: actor.actor });
+      if (!canApprove || gap !== null)
         throw new ChangeRejectedError(
           409,
           'approval_needed',
-          joinSentences(
-            pluginBackendMessages.approvalNeeded({ id }),
-            !isTrusted && actor.has(decidePermission)
-              ? pluginBackendMessages.trustHint({ actor: actor.actor })
-              : null,
-          ),
+          joinSentences(pluginBackendMessages.approvalNeeded({ id }), canApprove ? gap : null),
           { deletion_request_id: id },
         );
       await approvals.approve(id, approverOf(actor), target);

@@ -25,6 +25,15 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
     'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. It must be approved and executed in the Proxbox extension. NetBox cannot show the outcome.',
   trustHint:
     'If this key is used only by NetBox, you can trust approvals made in NetBox by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
+  approvalUnread:
+    'The deletion request could not be read from NetBox. Check that it exists for this guest, and that the NetBox token can view deletion requests.',
+  notApprovedInNetBox: 'The state of the deletion request in NetBox is "{state}", so it is not an approval.',
+  usersMissing: 'The deletion request in NetBox does not name both its requester and its approver.',
+  approvedByRequester: 'The user who approved the deletion in NetBox also requested it.',
+  approverUnknown:
+    'The user who approved the deletion in NetBox could be the one who deleted the VM in its branch. Allow the NetBox token to view users.',
+  rejectedInNetBox:
+    'Nothing was deleted, because deletion request {id} was rejected in NetBox. To delete the guest, create a new request.',
   notDeleted: 'Proxbox approval request {id} is in the {state} state. Review it in the Proxbox extension.',
   notDeletedWithError:
     'Proxbox approval request {id} is in the {state} state ({error}). Review it in the Proxbox extension.',

@@ -48,7 +48,7 @@ import { backUpBeforeUpgrade } from './upgradeBackup.ts';
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openDatabase(
   config: ResolvedStore,
-  { clock: systemClock, logger, secrets, forbidsSelfApproval = false, toleratesOutage = false }: StoreOptions,
+  { clock: systemClock, logger, secrets, hadStrictApprovals = false, toleratesOutage = false }: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {
   const dialect = config.kind;
   const redact = (text: string): string => scrubComment(text, secrets);
@@ -71,7 +71,7 @@ export async function openDatabase(
       throw missingStoreError(config);
     const opened = await connect(config, { clock: systemClock, logger }, observe);
     try {
-      await prepare(opened, config, redact, { logger, secrets });
+      await prepare(opened, config, redact, { logger, secrets, hadStrictApprovals });
       connected = opened;
       await clock.sync();
       if (await resetIfRestored(opened, dialect, clock)) logger.warn(storeMessages.logRestored());
@@ -110,7 +110,7 @@ export async function openDatabase(
     keys: new KeyRepository({ db, dialect, clock, audit, redact }),
     people: new PersonRepository(db, clock, audit),
     sessions: sessionRepository(db),
-    settings: settingsRepository(db, clock, audit, forbidsSelfApproval),
+    settings: settingsRepository(db, clock, audit),
     outbox: outboxRepository(db, clock, unusedAtMs),
     plans: planRepository(db),
     runs: runRepository(db, redact),
@@ -143,12 +143,12 @@ async function prepare(
   db: Kysely<StoreSchema>,
   config: ResolvedStore,
   redact: RedactText,
-  { logger, secrets }: Pick<StoreOptions, 'logger' | 'secrets'>,
+  { logger, secrets, hadStrictApprovals }: Pick<StoreOptions, 'logger' | 'secrets' | 'hadStrictApprovals'>,
 ): Promise<void> {
   const isNew = !(await hasTables(db));
   if (isNew && config.mustExist === true) throw missingStoreError(config);
   if (!isNew) await backUpBeforeUpgrade(db, config, { logger, secrets });
-  await migrate(db, config.kind);
+  await migrate(db, config.kind, hadStrictApprovals);
   if (isNew) logger.warn(storeMessages.logCreated(), { location: locationOf(config) });
   // A store that is full or read-only must still open.
   await redactStoredTexts(db, redact).catch((error: unknown) =>

@@ -8,13 +8,13 @@ import { restoredLeaseExpiryMs } from './repositories/rollingRepository.ts';
 import { storeMessages } from './storeMessages.ts';
 import { withdrawApproval } from './withdrawApproval.ts';
 
-/** Makes a restored backup safe to use. Whatever was rejected, canceled or signed out after the backup is back in it. */
+/** Makes a restored backup safe to use. Whatever was rejected, revoked, canceled or signed out after the backup is back in it. */
 
 const restoreActor = { actor: 'proxbox', keyId: null };
 
 /**
- * Withdraws the approvals, ends the sessions and pauses the runs of a store that has just been restored, in one
- * transaction. Returns whether it was restored.
+ * Withdraws the approvals, suspends the keys, ends the sessions and pauses the runs of a store that has just been
+ * restored, in one transaction. Returns whether it was restored.
  */
 export async function resetIfRestored(
   db: Kysely<StoreSchema>,
@@ -33,7 +33,17 @@ export async function resetIfRestored(
     const audit = new AuditJournal({ db: tx, dialect, clock, secrets: [] });
     const approvals = await withdrawApprovals(tx, audit, clock);
     const { numDeletedRows } = await tx.deleteFrom('sessions').executeTakeFirst();
-    const details = { approvals, sessions: Number(numDeletedRows), runs: await pauseRuns(tx) };
+    const { numUpdatedRows: keys } = await tx
+      .updateTable('keys')
+      .set({ suspended_at_ms: clock.now() })
+      .where('revoked_at_ms', 'is', null)
+      .executeTakeFirst();
+    const details = {
+      approvals,
+      keys: Number(keys),
+      sessions: Number(numDeletedRows),
+      runs: await pauseRuns(tx),
+    };
     await audit.event({ ...restoreActor, action: 'store_restore', result: 'succeeded', details });
     return true;
   });

@@ -93,8 +93,8 @@ export interface StoreOptions {
   readonly logger: Logger;
   /** Secrets from the configuration, which are redacted from the journal. */
   readonly secrets: readonly string[];
-  /** Whether self-approval is forced off. Default: false. */
-  readonly forbidsSelfApproval?: boolean;
+  /** Whether the configuration still has `approvals.strict`. The upgrade then keeps self-approval off. */
+  readonly hadStrictApprovals?: boolean;
   /** Whether to return a store that is down or full, and open it in the background. Until then, every query fails. */
   readonly toleratesOutage?: boolean;
 }

@@ -36,8 +36,6 @@ export const storeMessages = defineMessages('store', {
   unreadableGuestRecord: 'Could not read the guest state that was saved with this request.',
   confirmationMissing:
     'The confirmation phrase is missing or incorrect. Type {phrase} to allow changes in Proxmox.',
-  selfApprovalForbidden:
-    "Self-approval cannot be enabled because the aggregator's configuration file requires strict approvals. Ask a second person to approve.",
   approvalRestored: 'The approval was withdrawn because the store was restored from a backup.',
   runRestored: 'The store was restored from a backup. Check that the remaining steps are still wanted.',
   approverRevoked: 'The approval was withdrawn because the access of {actor} was revoked.',
@@ -62,6 +60,6 @@ export const storeMessages = defineMessages('store', {
   logUnreachable: 'the store is unreachable; requests that need it return 503 until it recovers',
   logDamaged: 'the store is corrupt; check its disk, then stop the aggregator and restore a backup',
   logRestored:
-    'the store was restored from a backup; approvals have returned to pending, sessions have ended, and runs are paused',
+    'the store was restored from a backup; its keys are suspended until you run "keys confirm", approvals have returned to pending, sessions have ended, and runs are paused',
   logRecovered: 'the store is reachable again',
 });

@@ -5,6 +5,7 @@ import { type ResolvedConfig, secretsOf } from '../../aggregator/config/config.t
 import { serverCertificateAlarms } from '../../aggregator/config/expiryAlarms.ts';
 import { openNetBox, readRelease } from '../../aggregator/netbox/openNetBox.ts';
 import type { ResolvedNetBox } from '../../aggregator/netbox/resolveNetBox.ts';
+import { keyStateOf } from '../../aggregator/store/accounts/keyRepository.ts';
 import { scrubText } from '../../aggregator/store/audit/scrub.ts';
 import { systemClock } from '../../base/clock.ts';
 import { forEachBounded } from '../../base/forEachBounded.ts';
@@ -100,6 +101,15 @@ async function checkConnections(config: ResolvedConfig): Promise<CheckResult[]> 
   }
   if (hasKey === false && config.apiKeys.length === 0)
     results.push({ state: 'warning', subject: 'keys', message: checkMessages.noKey() });
+  const suspended = (accounts?.keys ?? []).filter(
+    (key) => keyStateOf(key, systemClock.now()) === 'suspended',
+  );
+  if (suspended.length > 0)
+    results.push({
+      state: 'warning',
+      subject: 'keys',
+      message: checkMessages.suspendedKeys({ count: suspended.length }),
+    });
   results.push(...checkApproverKeys(config, accounts));
   const count = config.notifications.channels.length;
   results.push(

@@ -51,6 +51,8 @@ export const checkMessages = defineMessages('cliCheck', {
   trailingComment:
     'The value of {name} includes a "#" and the text after it. Move a comment to its own line, or quote the value.',
   noKey: 'No API keys have been created, so all requests will be rejected. Run "keys bootstrap".',
+  suspendedKeys:
+    '{count} {count:key is|keys are} suspended, because the store was restored from a backup. Review "keys list", and run "keys confirm" or "keys revoke".',
   unownedApproverKey:
     'The key {id} of {actor} can approve requests but belongs to no person, so its holder could approve their own request. Run "people link", revoke the key, or set approvals.peopleOnly.',
   channelType:

@@ -1,7 +1,7 @@
 import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
 import type { ResolvedConfig } from '../../aggregator/config/config.ts';
-import { hasUsableKey, listKeys, type StoredKey } from '../../aggregator/store/accounts/keyRepository.ts';
+import { hasCurrentKey, listKeys, type StoredKey } from '../../aggregator/store/accounts/keyRepository.ts';
 import { listPeople, type Person } from '../../aggregator/store/accounts/personRepository.ts';
 import type { InspectedStore } from '../../aggregator/store/inspectStore.ts';
 import { readSettings } from '../../aggregator/store/repositories/settingsRepository.ts';
@@ -76,7 +76,7 @@ async function inspectDatabase(db: Store['db']): Promise<Omit<StoreCheck, 'resul
   await writeProbe(db);
   const { netbox_to_proxmox_enabled: isEnabled, endpoints } = await readSettings(db);
   return {
-    hasKey: await hasUsableKey(db, systemClock.now()),
+    hasKey: await hasCurrentKey(db, systemClock.now()),
     accounts: { keys: await listKeys(db), people: await listPeople(db) },
     writableClusters: endpoints
       .filter((row) => isEnabled && row.allow_writes === 1)

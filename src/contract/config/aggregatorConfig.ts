@@ -141,19 +141,17 @@ export const netboxPluginConfigSchema = z
 export const approvalsConfigSchema = lazyStrictObject(() => ({
   strict: z
     .boolean()
-    .default(false)
-    .describe(
-      'Disables self-approval permanently, and accepts requests and approvals only from keys that were issued on the server.',
-    ),
+    .optional()
+    .describe('Removed in 0.10.0. Delete it after the upgrade, which keeps self-approval off if it is set.'),
   peopleOnly: z
     .boolean()
     .default(false)
     .describe('Accepts approvals only from people who have signed in through `oidc`, and from no key.'),
   trustedNetBoxActors: z
     .array(actorSchema)
-    .optional()
+    .default([])
     .describe(
-      'The actor names of the plugin keys for which an approval in NetBox is sufficient for a deletion. Default: all names that contain `netbox`.',
+      'The actor names of the plugin keys for which an approval that is read from NetBox is sufficient for a deletion.',
     ),
 }));
 export type ApprovalsConfig = z.infer<typeof approvalsConfigSchema>;

@@ -42,7 +42,6 @@ export const meSchema = lazyObject(() => ({
     .describe(
       'Present if the caller is the only person who can approve requests, and may allow self-approval.',
     ),
-  strict_approvals: z.boolean().optional().catch(undefined).describe('Present if `approvals.strict` is set.'),
   /** Not in proxbox-api: the actions that require approval. An empty list means deletions only. */
   guarded_actions: lenientRows(z.string()),
   /** Not in proxbox-api: whether the aggregator offers guest and node consoles. Defaults to false. */

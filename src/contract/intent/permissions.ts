@@ -6,8 +6,7 @@ import { intentValidationMessages } from './intentValidationMessages.ts';
 /**
  * Permissions of an API key.
  * - `admin` manages keys and settings. It does not include the other permissions, but an admin can issue any key to
- * themselves. A key therefore cannot approve its issuer's requests, and `approvals.strict` closes the remaining
- * loopholes.
+ * themselves. For the two-person rule, a key therefore counts as its issuer.
  * - `operate_guests` starts, stops and migrates guests. `operate_nodes` powers nodes off and on.
  * - `manage_ha` configures HA resources, and arms or disarms HA.
  * - `manage_jobs` edits backup and replication jobs.

@@ -52,8 +52,6 @@ export const accessMessages = defineMessages('access', {
   change: 'Change…',
   approvalRules: 'Approval rules',
   changeRules: 'Change Approval Rules…',
-  strictApprovals:
-    'The configuration sets approvals.strict. Self-approval is forbidden, and only keys that were issued on the server can approve.',
   ownRoles: 'Your roles: {roles}',
 
   createKey: 'Create Key…',
@@ -76,9 +74,8 @@ export const accessMessages = defineMessages('access', {
   copyKey: 'Copy Key',
   windowUsesKey: 'This window will use it from now on.',
   earlierKeyStays: 'Your earlier key stays valid until you revoke it on the Access page.',
-  cannotApproveIssuer: 'The key will not be able to approve your own requests, because you see its secret.',
-  cannotApproveStrict:
-    'With approvals.strict, the key will not be able to approve requests. Issue a key for approving on the server, with "proxbox-aggregator keys".',
+  countsAsIssuer:
+    'For approvals, the key counts as you, because you see its secret. A second person needs a key from "proxbox-aggregator keys" on the server.',
   rotate: 'Rotate…',
   rotateButton: 'Rotate',
   rotateKeyQuestion: 'Rotate key {id} of {user}?',

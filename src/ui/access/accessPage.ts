@@ -1,7 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { plainText } from '../../base/text.ts';
 import type { AccessList } from '../../client/accessClient.ts';
-import { countKeyHolders } from '../../contract/access/strictApprovals.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { LineFact, PageBlock, PageInput } from '../../contract/pages/page.ts';
 import { BasePage } from '../pages/basePage.ts';
@@ -122,11 +121,7 @@ function unownedKeyBanners(keys: AccessList['unownedApproverKeys']): PageContent
 function buildBlocks({ cluster, rules, list, me }: AccessState, filter: string): PageBlock[] {
   const tables = list === null ? [] : accessTables(list, me, filter);
   if (filter.trim() !== '') return tables;
-  return [
-    ...(cluster === null ? [] : [clusterSection(cluster, me)]),
-    approvalSection(rules, me, countKeyHolders(activeKeys(list))),
-    ...tables,
-  ];
+  return [...(cluster === null ? [] : [clusterSection(cluster, me)]), approvalSection(rules, me), ...tables];
 }
 
 function summarize({ list, me }: AccessState): string {

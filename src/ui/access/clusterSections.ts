@@ -1,6 +1,5 @@
 import type { RightsCheck } from '../../contract/access/clusterAccess.ts';
 import { hasPermission } from '../../contract/access/grants.ts';
-import { strictApprovalsMessages } from '../../contract/access/strictApprovals.ts';
 import type { Me } from '../../contract/intent/identity.ts';
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import type { Block, LineFact, ListRow, PageBlock, Span } from '../../contract/pages/page.ts';
@@ -22,7 +21,6 @@ export const settingActions = [
   'protect',
   'changeRules',
   'createKey',
-  'explainStrict',
 ] as const;
 export type SettingAction = (typeof settingActions)[number];
 
@@ -96,8 +94,7 @@ export function clusterSection({ id, key, name, protection, checks }: ClusterRig
 }
 
 /** Builds the section with the approval rules of the aggregator. */
-export function approvalSection(rules: readonly LineFact[], me: Me, keyHolderCount: number): PageBlock {
-  const offersStrict = !me.strict_approvals && keyHolderCount > 1;
+export function approvalSection(rules: readonly LineFact[], me: Me): PageBlock {
   return section(
     'approvals',
     messages.approvalRules(),
@@ -105,13 +102,8 @@ export function approvalSection(rules: readonly LineFact[], me: Me, keyHolderCou
       kind: 'facts',
       facts: rules,
     },
-    me.strict_approvals ? text([{ muted: messages.strictApprovals() }]) : null,
-    offersStrict ? text([{ muted: strictApprovalsMessages.offer() }]) : null,
     me.permissions.includes('admin') && me.clusters == null
-      ? buttons(
-          pageButton('changeRules', messages.changeRules()),
-          ...(offersStrict ? [pageButton('explainStrict', strictApprovalsMessages.showHow())] : []),
-        )
+      ? buttons(pageButton('changeRules', messages.changeRules()))
       : null,
   );
 }

@@ -226,11 +226,4 @@ describe('missing rights', () => {
     await start('full', ownerPermissions);
     await assert.rejects(flows.server.intent.access.revokeKey('0123456789ab'), { reason: 'unknown_key' });
   });
-
-  it('include no offer of self-approval or of an approver key with strict approvals', async () => {
-    await start('full', ownerPermissions, { approvals: { strict: true } });
-    await flows.run('intent.turnOnWrites', cluster, 'lab');
-    await onPage('createKey', '', 'tom', null);
-    assert.ok(!flows.shown.prompts.at(-1)?.choices.includes('approver'));
-  });
 });

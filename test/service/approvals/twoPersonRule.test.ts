@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { approvalRequestMessages } from '../../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
 import { readKeysCommand } from '../../../src/cli/keysCommand.ts';
 import type { AggregatorConfigInput } from '../../../src/contract/config/aggregatorConfig.ts';
 import { type Permission, permissions } from '../../../src/contract/intent/permissions.ts';
 import type { RunItem } from '../../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { optionChoicesSchema } from '../../../src/contract/operate/optionChoices.ts';
+import { messagePattern } from '../../support/messagePattern.ts';
 import { parseResponse } from '../../support/parseResponse.ts';
 import { PluginFixture, type RunningBackend } from '../netbox/pluginHarness.ts';
 
@@ -63,10 +65,9 @@ describe('the two-person rule over HTTP', () => {
    */
   const getsApproved = async (requester: string, approver: string, target: object): Promise<boolean> => {
     const { approvalRequests } = backend.opened.writeServices?.store ?? assert.fail();
-    const [before] = await approvalRequests.list({ limit: 1 });
-    const id = (before?.id ?? 0) + 1;
     await call(requester, 'POST', `${requests}/7700/execute`, target);
     await file(requester, target);
+    const { id } = (await approvalRequests.listOpen())[0] ?? assert.fail('no request was created');
     await call(approver, 'POST', `${requests}/${id}/approve`, target);
     const isApproved = (await approvalRequests.find(id))?.authorizer != null;
     if (!isApproved) await call(approver, 'POST', `${requests}/${id}/execute`, target);
@@ -90,22 +91,13 @@ describe('the two-person rule over HTTP', () => {
   });
 
   it("never accepts NetBox's approval for a rollback", async () => {
-    await open();
+    await open({ trustedNetBoxActors: ['netbox'] });
     const key = await issue('netbox', [...trustedPlugin, 'intent_update_vm']);
     assert.equal(await getsApproved(key, key, rollback), false);
     const { body } = await file(key, rollback);
     const { vmid, node, kind } = rollback;
     await call(key, 'POST', `${requests}/31/execute`, { vmid, node, kind });
     assert.equal((await call(key, 'GET', `${requests}/${body.id}`)).body.state, 'pending');
-  });
-
-  it('trusts exactly the plugin keys that the configuration names', async () => {
-    await open({ trustedNetBoxActors: ['cmdb'] });
-    const netbox = await issue('netbox', trustedPlugin);
-    const cmdb = await issue('cmdb', trustedPlugin);
-    assert.equal(await getsApproved(netbox, netbox, destroy), false);
-    assert.equal((await call(cmdb, 'POST', `${requests}/31/execute`, destroy)).status, 200);
-    assert.equal(guests().has(destroy.vmid), false);
   });
 
   it("lets a person who also has the plugin's permission execute what a colleague requested", async () => {
@@ -150,23 +142,9 @@ describe('the two-person rule over HTTP', () => {
     assert.equal(await remove('nightly'), 'succeeded');
   });
 
-  describe('with strict approvals', () => {
-    it('ignores stored self-approval and refuses to turn it on', async () => {
-      const allow = { intent_apply_authorization_self_approve_allowed: true };
-      await open();
-      const key = await issue('root', everything);
-      assert.equal((await call(key, 'PATCH', '/intent/settings', allow)).status, 200);
-      assert.equal(await getsApproved(key, key, destroy), true);
-      await backend.stop();
-      await open({ strict: true });
-      const { status, body } = await call(key, 'PATCH', '/intent/settings', allow);
-      assert.deepEqual([status, body.reason], [403, 'self_approval_forbidden']);
-      assert.equal((await call(key, 'GET', '/me')).body.self_approval_allowed, false);
-      assert.equal(await getsApproved(key, key, destroy), false);
-    });
-
+  describe('with keys from the API', () => {
     it('accepts no pair of keys that one administrator can obtain', async () => {
-      await open({ strict: true });
+      await open({ trustedNetBoxActors: ['netbox', 'netbox-2'] });
       const own = await issue('ada', everything);
       const disguised = await issueKey(own, 'root on the machine', everything);
       const { key_id: taken } = (await call(await issue('netbox', trustedPlugin), 'GET', '/me')).body;
@@ -182,11 +160,32 @@ describe('the two-person rule over HTTP', () => {
           assert.equal(await getsApproved(requester, approver, destroy), false, `${first}, ${second}`);
     });
 
-    it('accepts a key again once it was rotated on the server', async () => {
+    it('lets one person approve only while self-approval is on', async () => {
       await open({ strict: true });
       const ada = await issue('ada', everything);
+      const puppet = await issueKey(ada, 'puppet', allButAdmin);
+      const allow = (isAllowed: boolean) =>
+        call(ada, 'PATCH', '/intent/settings', {
+          intent_apply_authorization_self_approve_allowed: isAllowed,
+        });
+      const request = `${requests}/${(await file(ada, destroy)).body.id}`;
+      const { body } = await call(puppet, 'POST', `${request}/approve`, destroy);
+      assert.match(String(body.detail), messagePattern(approvalRequestMessages.selfApprovalHint));
+      await allow(true);
+      assert.equal((await call(puppet, 'POST', `${request}/approve`, destroy)).status, 200);
+      await allow(false);
+      assert.equal(
+        (await call(ada, 'POST', `${request}/execute`, destroy)).body.reason,
+        'key_made_by_requester',
+      );
+    });
+
+    it('counts a key as a second person once it was rotated on the server', async () => {
+      await open();
+      const ada = await issue('ada', everything);
       const issued = await issueKey(ada, 'mira', allButAdmin);
-      assert.equal((await file(issued, destroy)).body.reason, 'key_not_issued_on_server');
+      assert.equal(await getsApproved(issued, ada, destroy), false);
+      assert.equal(await getsApproved(issued, await issue('tom', allButAdmin), rollback), true);
       const rotated = await onServer(
         'rotate',
         '--id',

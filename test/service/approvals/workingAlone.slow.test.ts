@@ -8,18 +8,14 @@ import { approvalRequestMessages } from '../../../src/aggregator/changes/workflo
 import { listNotices } from '../../../src/aggregator/changes/workflows/notices/listNotices.ts';
 import { exitCodes } from '../../../src/cli/exitCodes.ts';
 import { runOperatorCommandLine } from '../../../src/cli/operator/operatorCommands.ts';
-import { strictApprovalsMessages } from '../../../src/contract/access/strictApprovals.ts';
 import { permissions } from '../../../src/contract/intent/permissions.ts';
 import type { SimGuest } from '../../../src/simulator/world/model.ts';
 import { requestPageMessages } from '../../../src/ui/approvals/requestPageMessages.ts';
 import { listsApprovals } from '../../../src/ui/changes/listsApprovals.ts';
-import { createPage } from '../../../src/ui/flows/pageKinds.ts';
-import { pageText } from '../../../src/ui/pages/pageText.ts';
 import { type FlowHarness, openFlows } from '../../support/flows/flowHarness.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { putBackup, putGuest } from '../../support/putGuest.ts';
 import { runCommand } from '../../support/runCommand.ts';
-import { configFor } from '../harness.ts';
 import { enableWrites, type IntentService, people, startIntentService } from '../intentHarness.ts';
 import { worldOf } from '../operations/proxmoxCallCases.ts';
 
@@ -145,53 +141,6 @@ describe('an aggregator with one person', () => {
     assert.match((await cli('approvals 1')).stdout, note);
     const [prompt] = await flows.run('deletion.approve', { connectionId: 'main', requestId: 1 }, null);
     assert.match(prompt?.text ?? '', note);
-  });
-
-  it('offers strict approvals on the server for the first key of a second person', async () => {
-    const file = path.join(folder, 'config.json');
-    assert.equal(service.store.kind, 'sqlite');
-    writeFileSync(
-      file,
-      JSON.stringify(
-        configFor(service.simulator.clusters, { apiKeys: [], store: { sqlite: service.store.file } }),
-      ),
-    );
-    const isOffered = async (actor: string) => {
-      const { code, stderr } = await runCommand([
-        'keys',
-        'create',
-        '--config',
-        file,
-        '--actor',
-        actor,
-        '--roles',
-        'operator',
-      ]);
-      assert.equal(code, 0, stderr);
-      return stderr.includes(strictApprovalsMessages.offer());
-    };
-    assert.deepEqual(
-      [await isOffered('mira'), await isOffered('tom'), await isOffered('tom')],
-      [false, true, false],
-    );
-  });
-
-  it('offers strict approvals once a second person gets a key', async () => {
-    const page = createPage(flows.context, 'proxbox.access', 'main') ?? assert.fail();
-    const offer = strictApprovalsMessages.offer();
-    const create = async (actor: string, role: string) => {
-      flows.answers.push(actor, role, 'Never', null);
-      await page.handle?.({ kind: 'input', name: 'createKey', value: '' });
-      return [flows.shown.notifications.includes(offer), pageText(page.build(Date.now())).includes(offer)];
-    };
-    try {
-      page.setVisible?.(true);
-      await flows.until(() => pageText(page.build(Date.now())).includes('mira'));
-      assert.deepEqual(await create('grafana', 'viewer'), [false, false]);
-      assert.deepEqual(await create('tom', 'operator'), [true, true]);
-    } finally {
-      page.dispose();
-    }
   });
 
   describe('and self-approval', () => {

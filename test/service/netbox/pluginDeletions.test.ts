@@ -4,7 +4,11 @@ import { pluginBackendMessages } from '../../../src/aggregator/plugin/pluginBack
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../support/netbox/netboxUnderTest.ts';
-import { BranchStandIn } from '../../support/plugin/branchStandIn.ts';
+import {
+  BranchStandIn,
+  type DeletionRequestRow,
+  deletionRequestsPath,
+} from '../../support/plugin/branchStandIn.ts';
 import { type PluginClient, type PluginReply, pushedNetBox } from '../../support/plugin/pluginClient.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
@@ -17,8 +21,10 @@ describe('a deletion that was approved in NetBox', () => {
   let netbox: NetBoxUnderTest;
   let admin: PluginClient;
   let opened: OpenedAggregator;
+  let trustedNetBoxActors: string[] | undefined;
 
   beforeEach(async () => {
+    trustedNetBoxActors = ['netbox'];
     fixture = await PluginFixture.start();
     netbox = await startStandIn({ hasPlugin: true });
   });
@@ -28,6 +34,7 @@ describe('a deletion that was approved in NetBox', () => {
   const open = async (...more: 'authorize_deletion_request'[]): Promise<void> => {
     ({ plugin, admin, opened } = await fixture.open(['lab', 'edge'], {
       netbox: { url: netbox.url, token: netbox.token },
+      approvals: { trustedNetBoxActors },
       apiKeys: [
         {
           key: pluginKey,
@@ -47,13 +54,20 @@ describe('a deletion that was approved in NetBox', () => {
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('lab', 1));
     await plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 2));
   };
-  /** Registers a NetBox in which mira, who has the ID 3, requested the deletion. */
-  const requestInNetBox = async (authorizer: number | { id: number; username: string }): Promise<void> => {
+  /** Registers a NetBox in which mira, who has the ID 3, requested the deletion, and user 4 approved it. */
+  const requestInNetBox = async (fields: Partial<DeletionRequestRow> = {}): Promise<BranchStandIn> => {
     const branch = new BranchStandIn(netbox);
     branch.merge();
-    branch.approvalRequests.push({ ...guest, id: 31, branch_id: branch.id, requested_by: 3, authorizer });
+    const decision = { state: 'executing', requested_by: 3, authorizer: 4 } as const;
+    branch.deletionRequests.push({ ...guest, id: 31, branch_id: branch.id, ...decision, ...fields });
     await plugin.call('POST', '/netbox/endpoint', pushedNetBox(netbox.url, netbox.token));
+    return branch;
   };
+  const assertRefused = async (reason = 'approval_needed'): Promise<void> =>
+    assert.deepEqual(
+      [((await execute()).body as Record<string, unknown>).reason, guestExists()],
+      [reason, true],
+    );
   const execute = (): Promise<PluginReply> =>
     plugin.call('POST', '/intent/deletion-requests/31/execute', guest);
   const guestExists = (): boolean =>
@@ -61,7 +75,7 @@ describe('a deletion that was approved in NetBox', () => {
 
   it('becomes one approval request, even if NetBox repeats it', async () => {
     await open();
-    await requestInNetBox(4);
+    await requestInNetBox();
     const first = await execute();
     assert.equal(first.status, 409, JSON.stringify(first.body));
     const { detail, deletion_request_id: id } = first.body as Record<string, unknown>;
@@ -85,6 +99,7 @@ describe('a deletion that was approved in NetBox', () => {
 
   it("is executed immediately and journaled if NetBox's key is trusted", async () => {
     await open('authorize_deletion_request');
+    await requestInNetBox();
     const { status, body } = await execute();
     assert.equal(status, 200, JSON.stringify(body));
     assert.equal(guestExists(), false);
@@ -92,15 +107,69 @@ describe('a deletion that was approved in NetBox', () => {
     const { entries } = journal.body as { entries: { actor: string }[] };
     assert.deepEqual(
       entries.map(({ actor }) => actor),
-      ['netbox - approved there'],
+      ['netbox (approved there)'],
     );
   });
 
-  it('waits for a second person if its requester approved it in NetBox', async () => {
+  const nonApprovals: Record<string, Partial<DeletionRequestRow>> = {
+    'is missing': { id: 30 },
+    'is for another guest': { vmid: 106 },
+    'is for a container': { kind: 'lxc' },
+    'is pending': { state: 'pending', authorizer: null },
+    'has failed': { state: 'failed' },
+    'was already executed': { state: 'succeeded' },
+    'names no approver': { authorizer: null },
+    'names no requester': { requested_by: null },
+    'was approved by its requester': { authorizer: 3 },
+  };
+  for (const [situation, fields] of Object.entries(nonApprovals))
+    it(`waits for a second person if NetBox's request ${situation}`, async () => {
+      await open('authorize_deletion_request');
+      await requestInNetBox(fields);
+      await assertRefused();
+    });
+
+  it("waits until the token can view NetBox's request", async () => {
     await open('authorize_deletion_request');
-    await requestInNetBox(3);
-    assert.equal(((await execute()).body as Record<string, unknown>).reason, 'approval_needed');
-    assert.equal(guestExists(), true);
+    const { forbidden } = await requestInNetBox({ state: 'approved' });
+    forbidden.add(deletionRequestsPath);
+    await assertRefused();
+    forbidden.clear();
+    assert.deepEqual([(await execute()).status, guestExists()], [200, false]);
+  });
+
+  it('creates no request if NetBox has rejected its own', async () => {
+    await open('authorize_deletion_request');
+    await requestInNetBox({ state: 'rejected' });
+    await assertRefused('rejected_in_netbox');
+    assert.deepEqual(await opened.writeServices?.store.approvalRequests.listOpen(), []);
+  });
+
+  it('is not trusted for the name of the key', async () => {
+    trustedNetBoxActors = undefined;
+    await open('authorize_deletion_request');
+    await requestInNetBox();
+    await assertRefused();
+  });
+
+  it('is not trusted with a listed key that an administrator issued through the API', async () => {
+    await open();
+    await requestInNetBox();
+    const permissions = ['view', 'netbox_plugin', 'intent_delete_vm', 'authorize_deletion_request'];
+    const { body } = await admin.call('POST', '/auth/keys', { actor: 'netbox', permissions });
+    plugin.key = (body as { raw_key: string }).raw_key;
+    await assertRefused('key_made_by_requester');
+  });
+
+  it('needs an approver who is known not to be the author of the branch', async () => {
+    await open('authorize_deletion_request');
+    const branch = await requestInNetBox();
+    branch.owner = 'eva';
+    await assertRefused();
+    branch.users.push({ id: 4, username: 'eva' });
+    await assertRefused();
+    branch.users.splice(0, 1, { id: 4, username: 'otto' });
+    assert.deepEqual([(await execute()).status, guestExists()], [200, false]);
   });
 
   it("waits for a second person if NetBox's approver is linked to its requester", async () => {
@@ -108,8 +177,8 @@ describe('a deletion that was approved in NetBox', () => {
     const account = { issuer: 'https://sso.example.net', subject: '1', userName: 'mira', groups: [] };
     const person = await opened.writeServices?.store.people.save(account);
     await admin.call('POST', `/auth/people/${person?.id}/links`, { type: 'netbox', name: 'mk-admin' });
-    await requestInNetBox({ id: 4, username: 'mk-admin' });
-    assert.equal(((await execute()).body as Record<string, unknown>).reason, 'approval_needed');
+    (await requestInNetBox()).users.push({ id: 4, username: 'mk-admin' });
+    await assertRefused();
   });
 
   it('cannot be approved if NetBox does not reveal its requester', async () => {

@@ -123,7 +123,7 @@ describe('the target guest of a change from NetBox', () => {
     const { custom_fields: fields } = world.netbox.standIn?.tables.get(vmsPath, web) ?? assert.fail();
     const target = { vmid: 101, node: 'pve1', kind: 'qemu' };
     const request = { id: 31, ...target, name: 'web-1', metadata_snapshot: { custom_field_data: fields } };
-    world.branch.approvalRequests.push(request);
+    world.branch.deletionRequests.push({ ...request, state: 'executing', requested_by: 3, authorizer: 4 });
     const execute = () => world.plugin.call('POST', '/intent/deletion-requests/31/execute', target);
     world.guests('lab').get(101)?.config.set('name', 'payroll');
     assert.deepEqual(rejectionOf(await execute()), [409, 'guest_replaced']);

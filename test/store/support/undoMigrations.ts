@@ -52,7 +52,7 @@ export async function undoMigrations({ db, dialect }: Store, from: '004' | '006'
   await db.schema.dropIndex('intent_run_items_by_vmid').execute();
   await db.schema.dropIndex('deletion_requests_one_per_storage').execute();
   const later = {
-    keys: ['earlier_rotations_json', 'clusters_json'],
+    keys: ['earlier_rotations_json', 'clusters_json', 'suspended_at_ms'],
     intent_runs: ['is_paused', ...Object.keys(emptyResumeColumns)],
     intent_run_items: ['outcome', 'options_json', 'sent_json', 'dependencies_json'],
     deletion_requests: [
@@ -62,6 +62,7 @@ export async function undoMigrations({ db, dialect }: Store, from: '004' | '006'
       'target_json',
       'was_running',
       'key_issuers_json',
+      'approver_issuers_json',
       'is_test_copy',
       'volumes_json',
     ],

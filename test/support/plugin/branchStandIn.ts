@@ -5,6 +5,15 @@ import type { NetBoxUnderTest } from '../netbox/netboxUnderTest.ts';
 
 export const vmsPath = '/virtualization/virtual-machines/';
 export const disksPath = '/virtualization/virtual-disks/';
+export const deletionRequestsPath = '/plugins/proxbox/deletion-requests/';
+
+export type DeletionRequestRow = Row & {
+  id: number;
+  state: 'pending' | 'approved' | 'rejected' | 'executing' | 'succeeded' | 'failed';
+  requested_by: number | null;
+  /** A rejection sets it too. */
+  authorizer: number | null;
+};
 
 const objectTypes: Readonly<Record<string, string>> = {
   [vmsPath]: 'virtualization.virtualmachine',
@@ -25,7 +34,9 @@ export class BranchStandIn {
   readonly changeLog: Row[] = [];
   owner = 'mira';
   readonly intents: Row[] = [];
-  readonly approvalRequests: Row[] = [];
+  /** The plugin's deletion requests, which name their users only by ID. */
+  readonly deletionRequests: DeletionRequestRow[] = [];
+  readonly users: Row[] = [];
   /** The paths that return 403. `'/'` matches all paths. */
   readonly forbidden = new Set<string>();
   readonly #standIn: NetBoxStandIn;
@@ -47,13 +58,21 @@ export class BranchStandIn {
       '/plugins/branching/changes/': () => this.changes,
       '/plugins/proxbox/apply-jobs/': () => this.applyJobs,
       '/plugins/proxbox/vm-intents/': () => this.intents,
-      '/plugins/proxbox/deletion-requests/': () => this.approvalRequests,
+      '/users/users/': () => this.users,
+      [deletionRequestsPath]: () => this.deletionRequests,
     };
     this.#standIn.intercept = ({ path, branch }) => {
-      if (this.forbidden.has(path) || this.forbidden.has('/'))
+      const [, list = path, id] = /^(.+\/)(\d+)\/$/.exec(path) ?? [];
+      if (this.forbidden.has(path) || this.forbidden.has(list) || this.forbidden.has('/'))
         return { status: 403, body: '{"detail":"You do not have permission to perform this action."}' };
       if (branch !== null && this.#status !== 'ready')
         return { status: 400, body: '{"detail":"Branch not ready"}' };
+      if (list === deletionRequestsPath && id !== undefined) {
+        const row = this.deletionRequests.find((candidate) => candidate.id === Number(id));
+        return row === undefined
+          ? { status: 404, body: '{"detail":"No DeletionRequest matches the given query."}' }
+          : { status: 200, body: JSON.stringify(row) };
+      }
       const results = lists[path]?.();
       return results === undefined ? null : { status: 200, body: JSON.stringify({ next: null, results }) };
     };

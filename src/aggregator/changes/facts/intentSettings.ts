@@ -11,12 +11,10 @@ export interface IntentSettings {
   readonly writesEnabled: boolean;
   /** Whether users may approve their own requests. */
   readonly selfApprovalAllowed: boolean;
-  /** `approvals.strict` of the configuration. Default: off. */
-  readonly hasStrictApprovals?: boolean;
   /** `approvals.peopleOnly` of the configuration. Default: off. */
   readonly requiresPersonToApprove?: boolean;
-  /** `approvals.trustedNetBoxActors` of the configuration, if it is set. */
-  readonly trustedNetBoxActors?: readonly string[] | undefined;
+  /** `approvals.trustedNetBoxActors` of the configuration. Default: none. */
+  readonly trustedNetBoxActors?: readonly string[];
   /** The people who have used single sign-on, for the two-person rule. Default: none. */
   readonly people?: readonly Person[];
   readonly warnPlaintextPassword: boolean;

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
+import { parseRows } from '../../../contract/schemas/lenient.ts';
 import { sourceInfoOf } from '../../../netbox/actual.ts';
 import { recordedOwnership } from '../../../netbox/reconcile/ownership.ts';
 import type { Ownership } from '../../../netbox/reconcile/ownershipRecord.ts';
@@ -103,11 +104,15 @@ export async function readVmsWithVmid(client: NetBoxClient, vmid: number): Promi
   );
 }
 
+const deletionRequestsPath = '/plugins/proxbox/deletion-requests/';
+
 const deletionRequestSchema = z.object({
   id: z.number(),
   name: optionalText,
+  state: optionalText,
   vmid: z.number(),
   node: z.string(),
+  kind: z.string(),
   branch_id: optionalNumber,
   requested_by: userReference,
   authorizer: userReference,
@@ -117,37 +122,50 @@ const deletionRequestSchema = z.object({
 /** A deletion request in NetBox, with its copy of the deleted VM. */
 export interface NetBoxDeletionRequest {
   readonly name: string | null;
+  /** `pending`, `approved`, `rejected`, `executing`, `succeeded` or `failed`. */
+  readonly state: string | null;
   readonly synced: SyncedGuest | null;
+  /** `null` if the user was deleted. */
+  readonly requesterId: number | null;
   /** The user name, or `null` if NetBox does not reveal it. */
   readonly requester: string | null;
   /** The users who deleted the VM in its branch. */
   readonly authors: readonly string[];
-  readonly approver: string | null;
-  readonly isSelfApproved: boolean;
+  /** The user who approved or rejected the request. */
+  readonly authorizerId: number | null;
+  readonly authorizer: string | null;
 }
 
-/** Reads a deletion request. A `null` ID selects the guest's newest request. */
+/**
+ * Reads a guest's deletion request, or returns `null` if the token sees none. A `null` ID selects the newest one. The
+ * plugin's list ignores all filters.
+ */
 export async function readDeletionRequest(
   client: NetBoxClient,
-  { vmid, node }: { readonly vmid: number; readonly node: string },
+  { vmid, node, kind }: { readonly vmid: number; readonly node: string; readonly kind: string },
   requestId: number | null,
 ): Promise<NetBoxDeletionRequest | null> {
-  const filter = requestId === null ? (['vmid', vmid] as const) : (['id', requestId] as const);
   const rows = await nullIfUnavailable(
-    listRows(client, '/plugins/proxbox/deletion-requests/', deletionRequestSchema, [filter]),
+    requestId === null
+      ? listRows(client, deletionRequestsPath, deletionRequestSchema)
+      : client
+          .get(`${deletionRequestsPath}${requestId}/`)
+          .then((body) => parseRows(deletionRequestSchema, [body]).rows),
   );
-  const row = rows?.findLast(
-    (candidate) => candidate[filter[0]] === filter[1] && candidate.vmid === vmid && candidate.node === node,
-  );
+  const [row] = (rows ?? [])
+    .filter((candidate) => candidate.vmid === vmid && candidate.node === node && candidate.kind === kind)
+    .sort((a, b) => b.id - a.id);
   return row === undefined
     ? null
     : {
         name: row.name,
+        state: row.state,
         synced: syncedGuestOf(row.metadata_snapshot?.custom_field_data),
+        requesterId: row.requested_by?.id ?? null,
         requester: await readUserName(client, row.requested_by, row.branch_id),
         authors: await readMergedDeletionAuthors(client, row.branch_id, [row.name]),
-        approver: await readUserName(client, row.authorizer, null),
-        isSelfApproved: row.authorizer?.id != null && row.authorizer.id === row.requested_by?.id,
+        authorizerId: row.authorizer?.id ?? null,
+        authorizer: await readUserName(client, row.authorizer, row.branch_id),
       };
 }
 

@@ -9,6 +9,7 @@ import {
 } from '../../../contract/access/signInRoutes.ts';
 import type { ApiKeyVerifier, KeyIdentity } from '../../identity/apiKeys.ts';
 import type { SessionVerifier } from '../../identity/sessionVerifier.ts';
+import { apiKeyMessages } from '../../store/accounts/apiKeyMessages.ts';
 import { ReplyError } from '../replyError.ts';
 import { clientGroup } from './clientGroup.ts';
 import { Lockout } from './lockout.ts';
@@ -74,6 +75,8 @@ export class AccessCheck {
       this.#lockout.recordSuccess(client);
       return identity;
     }
+    if (key !== null && this.#keys.isSuspended?.(key))
+      throw ReplyError.detail(401, apiKeyMessages.suspended());
     const lockoutSeconds = this.#lockout.remainingLockoutSeconds(client);
     if (lockoutSeconds !== null) {
       throw ReplyError.detail(429, `Too many failed attempts. Try again in ${lockoutSeconds} s.`, {

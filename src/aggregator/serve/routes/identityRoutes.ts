@@ -45,7 +45,6 @@ export interface IdentityRoutesOptions {
   readonly keys: Pick<ApiKeyVerifier, 'isConfigured'>;
   /** The current clusters. */
   readonly clusters: readonly { readonly key: string }[];
-  readonly hasStrictApprovals: boolean;
   readonly hasSingleUser: () => boolean;
   /** Called when a stored key is no longer valid. */
   readonly withdrawVoidApprovals: () => Promise<void>;
@@ -76,7 +75,6 @@ export function registerIdentityRoutes(registrar: RouteRegistrar, options: Ident
       self_approval_allowed: settings?.intent_apply_authorization_self_approve_allowed ?? null,
       ...(authorize(identityOf(request), 'admin', wholeFleet) &&
         options.hasSingleUser() && { works_alone: true }),
-      ...(options.hasStrictApprovals && { strict_approvals: true }),
       writes_enabled: settings?.netbox_to_proxmox_enabled ?? null,
       writable_clusters: (settings?.endpoints ?? [])
         .filter((row) => row.allow_writes === 1 && canAccessCluster({ clusters }, row.cluster))

@@ -36,6 +36,8 @@ export interface StoredKey extends ClusterLimit {
   readonly lastUsedAtMs: number | null;
   readonly expiresAtMs: number | null;
   readonly revokedAtMs: number | null;
+  /** Set by a restore of the store, until the key is confirmed or rotated. */
+  readonly suspendedAtMs: number | null;
 }
 
 export interface NewKey extends Partial<ClusterLimit> {
@@ -143,7 +145,11 @@ export class KeyRepository {
     return hasAny(this.#options.db);
   }
 
-  /** Replaces a key's secret, effective immediately. @throws KeyChangeError for unknown and revoked keys. */
+  /**
+   * Replaces a key's secret, effective immediately, and ends its suspension.
+   *
+   * @throws KeyChangeError for unknown and revoked keys.
+   */
   async rotate(
     id: string,
     auditActor: AuditActor,
@@ -159,6 +165,7 @@ export class KeyRepository {
           digest: hashKey(key),
           rotated_at_ms: await this.#changeTimestamp(db),
           rotated_by: auditActor.actor,
+          suspended_at_ms: null,
           earlier_rotations_json: JSON.stringify(listRotations(before)),
         })
         .where('id', '=', id)
@@ -166,6 +173,17 @@ export class KeyRepository {
         .returningAll()
         .executeTakeFirst();
       return { key, stored: toStoredKey(requireActive(row)) };
+    });
+  }
+
+  /** Ends the suspension of a key, which keeps its secret. @throws KeyChangeError for unknown and revoked keys. */
+  async confirm(id: string, auditActor: AuditActor): Promise<StoredKey> {
+    const action = { ...auditActor, action: 'key_confirm', target: `key:${id}` };
+    return this.#options.audit.change(action, async (db) => {
+      await this.#lockKeys(db);
+      const row = requireActive(await find(db, id));
+      await db.updateTable('keys').set({ suspended_at_ms: null }).where('id', '=', id).execute();
+      return toStoredKey({ ...row, suspended_at_ms: null });
     });
   }
 
@@ -179,8 +197,8 @@ export class KeyRepository {
     const action = { ...auditActor, action: 'key_revoke', target: `key:${id}` };
     return this.#options.audit.change(action, async (db) => {
       await this.#lockKeys(db);
-      const row = requireActive(await find(db, id));
-      if (keepAdmin && isAdmin(toStoredKey(row)) && !(await this.#hasOtherAdmin(db, id))) {
+      const key = toStoredKey(requireActive(await find(db, id)));
+      if (keepAdmin && isAdmin(key) && key.suspendedAtMs === null && !(await this.#hasOtherAdmin(db, id))) {
         throw new KeyChangeError('last_active_api_key_required', apiKeyMessages.lastAdminKey());
       }
       const changed = await db
@@ -253,9 +271,21 @@ export class KeyRepository {
   }
 }
 
-/** Whether a key is neither revoked nor expired at the given time. */
+/** Whether a key gives access at the given time. */
 export function isUsable(key: StoredKey, nowMs: number): boolean {
-  return key.revokedAtMs === null && (key.expiresAtMs === null || key.expiresAtMs > nowMs);
+  return keyStateOf(key, nowMs) === 'active';
+}
+
+/** Whether a key is neither revoked nor expired at the given time. It may be suspended. */
+export function isCurrent(key: StoredKey, nowMs: number): boolean {
+  return ['active', 'suspended'].includes(keyStateOf(key, nowMs));
+}
+
+/** Returns the state of a key at the given time. Only a key that would otherwise be active is `suspended`. */
+export function keyStateOf(key: StoredKey, nowMs: number): 'active' | 'suspended' | 'expired' | 'revoked' {
+  if (key.revokedAtMs !== null) return 'revoked';
+  if (key.expiresAtMs !== null && key.expiresAtMs <= nowMs) return 'expired';
+  return key.suspendedAtMs === null ? 'active' : 'suspended';
 }
 
 /** Returns all keys, newest first. */
@@ -268,8 +298,8 @@ function selectKeys(db: Kysely<StoreSchema>) {
 }
 
 /** Whether the store has a key that is neither revoked nor expired. */
-export async function hasUsableKey(db: Kysely<StoreSchema>, nowMs: number): Promise<boolean> {
-  return (await listKeys(db)).some((key) => isUsable(key, nowMs));
+export async function hasCurrentKey(db: Kysely<StoreSchema>, nowMs: number): Promise<boolean> {
+  return (await listKeys(db)).some((key) => isCurrent(key, nowMs));
 }
 
 /** Returns all rotations of a key, oldest first. */
@@ -336,5 +366,6 @@ function toStoredKey(row: KeyRow): StoredKey {
     lastUsedAtMs: row.last_used_at_ms,
     expiresAtMs: row.expires_at_ms,
     revokedAtMs: row.revoked_at_ms,
+    suspendedAtMs: row.suspended_at_ms,
   };
 }

@@ -43,6 +43,8 @@ export interface KeysTable {
   expires_at_ms: number | null;
   revoked_at_ms: number | null;
   revoked_by: string | null;
+  /** Set by a restore of the store, until the key is confirmed or rotated. */
+  suspended_at_ms: number | null;
 }
 
 /** An account at an identity provider. Rows are never deleted, so that an actor name is never reused. */
@@ -256,6 +258,8 @@ export interface ApprovalRequestsTable extends LeaseColumns {
   expires_at_ms: number;
   /** A JSON array of the actors who could know the requester's key. */
   key_issuers_json: string | null;
+  /** The same for the approver's key. */
+  approver_issuers_json: string | null;
   requested_by: Immutable<string>;
   /** Whether a test restore created it for its copy. */
   is_test_copy: Generated<Flag>;

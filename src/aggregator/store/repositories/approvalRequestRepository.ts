@@ -129,6 +129,7 @@ export type ApprovalRequestPatch = Updateable<ApprovalRequestsTable>;
 const unapproved = {
   state: 'pending',
   authorizer: null,
+  approver_issuers_json: null,
   approved_at_ms: null,
   approved_material: null,
   executed_by: null,

@@ -28,7 +28,7 @@ export type Settings = Awaited<ReturnType<typeof readSettings>>;
 
 /** A rejected settings change. `code` is stable. */
 export class SettingsChangeError extends StoreChangeRejectedError {
-  readonly code: 'typed_confirmation_missing' | 'self_approval_forbidden';
+  readonly code: 'typed_confirmation_missing';
 
   constructor(code: SettingsChangeError['code'], message: string) {
     super(message);
@@ -43,24 +43,14 @@ export type SettingsRepository = ReturnType<typeof settingsRepository>;
  * writes must apply immediately. Missing or malformed values default to the safe choice: no writes and no
  * self-approval.
  */
-export function settingsRepository(
-  db: Kysely<StoreSchema>,
-  clock: Clock,
-  audit: AuditJournal,
-  forbidsSelfApproval = false,
-) {
-  const read = async (tx: Kysely<StoreSchema>): Promise<Settings> => ({
-    ...(await readSettings(tx)),
-    ...(forbidsSelfApproval ? { intent_apply_authorization_self_approve_allowed: false } : {}),
-  });
+export function settingsRepository(db: Kysely<StoreSchema>, clock: Clock, audit: AuditJournal) {
   return {
-    read: (): Promise<Settings> => read(db),
+    read: (): Promise<Settings> => readSettings(db),
 
     /**
      * Applies a patch, in one transaction with its journal entry.
      *
-     * @throws SettingsChangeError if writes are enabled without the confirmation phrase, or self-approval while it is
-     * forbidden.
+     * @throws SettingsChangeError if writes are enabled without the confirmation phrase.
      */
     async change(
       patch: IntentSettingsPatch,
@@ -83,16 +73,14 @@ export function settingsRepository(
             'typed_confirmation_missing',
             storeMessages.confirmationMissing({ phrase: enableWritesPhrase }),
           );
-        if (forbidsSelfApproval && changes.intent_apply_authorization_self_approve_allowed === true)
-          throw new SettingsChangeError('self_approval_forbidden', storeMessages.selfApprovalForbidden());
         await write(tx, changes, { updated_at_ms: clock.now(), updated_by: auditActor.actor });
-        return read(tx);
+        return readSettings(tx);
       });
     },
   };
 }
 
-/** Reads the settings as they are stored. */
+/** Reads the current settings. */
 export async function readSettings(db: Kysely<StoreSchema>) {
   const rows = await db.selectFrom('settings').selectAll().execute();
   const { netbox_to_proxmox_typed_confirmation: phrase, ...stored } = storedSchema.parse(

@@ -47,9 +47,10 @@ import { volumeRequests } from './migrations/040VolumeRequests.ts';
 import { recoveryTable } from './migrations/041Recoveries.ts';
 import { alarmEvidence } from './migrations/042AlarmEvidence.ts';
 import { changeTriggers } from './migrations/043ChangeTriggers.ts';
+import { twoPeople } from './migrations/044TwoPeople.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
-function createMigrations(dialect: Dialect): Record<string, Migration> {
+function createMigrations(dialect: Dialect, hadStrictApprovals = false): Record<string, Migration> {
   return {
     '001FirstTables': { up: (db) => firstTables(db, dialect) },
     '002Timeline': { up: (db) => timelineTables(db, dialect) },
@@ -94,6 +95,7 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
     '041Recoveries': { up: recoveryTable },
     '042AlarmEvidence': { up: alarmEvidence },
     '043ChangeTriggers': { up: (db) => changeTriggers(db, dialect) },
+    '044TwoPeople': { up: (db) => twoPeople(db, hadStrictApprovals) },
   };
 }
 
@@ -103,8 +105,12 @@ function createMigrations(dialect: Dialect): Record<string, Migration> {
  *
  * @throws StoreError if a migration fails or a newer version has already migrated the store.
  */
-export async function migrate(db: Kysely<StoreSchema>, dialect: Dialect): Promise<void> {
-  const migrations = createMigrations(dialect);
+export async function migrate(
+  db: Kysely<StoreSchema>,
+  dialect: Dialect,
+  hadStrictApprovals = false,
+): Promise<void> {
+  const migrations = createMigrations(dialect, hadStrictApprovals);
   const run = async (connection: Kysely<StoreSchema>): Promise<void> => {
     const { error } = await new Migrator({
       db: connection,

@@ -30,7 +30,6 @@ export async function finishesAtOnce(
 /** Returns only if the user may approve their own requests. @throws CommandError */
 export function requireSelfApproval(me: Me, cluster: string): void {
   if (canSelfApprove(me, cluster)) return;
-  if (me.strict_approvals) throw new CommandError(messages.selfApprovalForbidden());
   throw new CommandError(
     me.self_approval_allowed ? messages.approverRoleRequired() : messages.selfApprovalRequired(),
   );

@@ -155,8 +155,6 @@ export const operatorMessages = defineMessages('cliOperator', {
     '{origin} cannot delete a copy with its test. Update it to 0.9.0 or later, or omit --delete-copy.',
   selfApprovalRequired:
     'Self-approval is off, so another person must approve this change. If you work alone, an administrator can run "proxbox self-approval on".',
-  selfApprovalForbidden:
-    'The configuration sets approvals.strict, so another person must approve this change.',
   approverRoleRequired: 'Approving your own request requires the approver role. Ask an administrator for it.',
   selfApprovalIsOn: 'Self-approval is on. Approvers can approve their own requests.',
   selfApprovalIsOff: 'Self-approval is off. Every request needs a second person.',

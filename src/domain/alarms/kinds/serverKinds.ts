@@ -20,7 +20,9 @@ export const serverKinds = {
     name: 'Store restored',
     description: "The aggregator's store was restored from a backup in the last 24 hours.",
     severities: ['warning'],
-    remedy: remedy.step('Check the keys and settings, and approve the open requests again.'),
+    remedy: remedy.step(
+      'Confirm the keys on the server, check the settings, and approve the open requests again.',
+    ),
   },
   serverCertificateExpiry: {
     name: 'Aggregator certificate expiry',

@@ -1,32 +1,24 @@
 import { joinSentences } from '../../../base/text.ts';
 import { dayMs } from '../../../base/units.ts';
-import type { AccessList, IssuedKey } from '../../../client/accessClient.ts';
+import type { IssuedKey } from '../../../client/accessClient.ts';
 import { hasPermission } from '../../../contract/access/grants.ts';
 import { ownerPermissions } from '../../../contract/access/rolePermissions.ts';
 import { roles } from '../../../contract/access/roles.ts';
-import { addsKeyHolder } from '../../../contract/access/strictApprovals.ts';
 import type { KeyRow, Me } from '../../../contract/intent/identity.ts';
 import { actorSchema } from '../../../contract/intent/permissions.ts';
 import { actorName } from '../../../domain/text/actorName.ts';
 import { accessMessages as messages } from '../../access/accessMessages.ts';
-import { activeKeys } from '../../access/activeKeys.ts';
 import type { Host } from '../../host/host.ts';
 import type { FlowContext } from '../flowContext.ts';
 import type { Server } from '../flowServices.ts';
 import { callServer } from '../pickServer.ts';
-import { offerStrictApprovals } from './offerStrictApprovals.ts';
 
 /** Creates and rotates API keys, and shows each secret once. */
 
 const lifetimesInDays = [undefined, 30, 90, 365];
 
 /** Asks for a key's user, roles, clusters and lifetime, and creates it. */
-export async function createKey(
-  { host, model }: FlowContext,
-  server: Server,
-  me: Me,
-  list: AccessList | null,
-): Promise<void> {
+export async function createKey({ host, model }: FlowContext, server: Server, me: Me): Promise<void> {
   const title = messages.createKeyTitle();
   const actor = await host.input({
     title,
@@ -34,10 +26,8 @@ export async function createKey(
     validateInput: (text) => (actorSchema.safeParse(text).success ? null : messages.invalidActor()),
   });
   if (actor === undefined) return;
-  // With strict approvals, a key from the API could never use this role.
-  const offered = roles.filter((role) => role !== 'approver' || me.strict_approvals !== true);
   const chosenRoles = await host.pickMany(
-    offered.map((role) => ({
+    roles.map((role) => ({
       label: role,
       description: messages[`${role}Role`](),
       picked: role === 'viewer',
@@ -68,7 +58,6 @@ export async function createKey(
     }),
   );
   await showKey(host, key, approvalLimit(key, me));
-  if (!me.strict_approvals && addsKeyHolder(key, [me, ...activeKeys(list)])) void offerStrictApprovals(host);
 }
 
 /** Replaces a key's secret. If it is the caller's own key, this window continues with the new one. */
@@ -110,11 +99,11 @@ export function replaceOwnKey({ host, clock }: FlowContext, server: Server, me: 
   });
 }
 
-/** Says what a key cannot approve once the caller has seen its secret. */
+/** Says that another user's key counts as the caller, who has seen its secret. A key that only views needs no note. */
 function approvalLimit({ permissions, actor }: KeyRow, me: Me): string | null {
-  if (!permissions.includes('authorize_deletion_request')) return null;
-  if (me.strict_approvals) return messages.cannotApproveStrict();
-  return actor === me.actor ? null : messages.cannotApproveIssuer();
+  return actor === me.actor || permissions.every((permission) => permission === 'view')
+    ? null
+    : messages.countsAsIssuer();
 }
 
 /** A dialog shows the secret, because the state of a page can be stored. */

@@ -26,7 +26,6 @@ import { callServer, pickServer } from '../pickServer.ts';
 import { readProtection } from '../protection.ts';
 import { createKey, rotateKey } from './issueKeys.ts';
 import { requestAccess } from './obtainAccess.ts';
-import { explainStrictApprovals } from './offerStrictApprovals.ts';
 
 /** Opens the Access page of an aggregator. */
 export async function showAccess(context: FlowContext): Promise<void> {
@@ -82,9 +81,7 @@ export function createAccessSource(context: FlowContext, connectionId: string): 
         case 'changeRules':
           return host.runCommand('proxbox.intent.changeRules', { connectionId });
         case 'createKey':
-          return createKey(context, requireServer(), me, list);
-        case 'explainStrict':
-          return explainStrictApprovals(host);
+          return createKey(context, requireServer(), me);
         case 'rotateKey': {
           const key = list?.keys.find((candidate) => candidate.id === id);
           return key && rotateKey(context, requireServer(), me, key);

@@ -125,12 +125,35 @@ describe('an approved request', () => {
     assert.equal(canDecide(requested, tom, settings).allowed, true);
   });
 
-  it('can be decided under strict approvals only with a key that was issued on the server', () => {
-    const decide = (...keyIssuers: string[]) =>
-      canDecide(record, { ...tom, keyIssuers }, settingsWith({ hasStrictApprovals: true }));
-    assert.equal(decide(`root${serverActorSuffix}`).allowed, true);
-    assert.equal(decide(`root${serverActorSuffix}`, 'admin').code, 'key_not_issued_on_server');
-  });
+  const server = `root${serverActorSuffix}`;
+  const issuers: [requester: string[], approver: string[], isSecondPerson: boolean][] = [
+    [[server], [server], true],
+    [['ada', server], ['eva', server], true],
+    [['ada', server], [server], true],
+    [['Tom', server], [server], false],
+    [['ci', 'tom'], [], false],
+    [['ada'], ['ada'], false],
+    [['ci', 'ada'], ['eva', 'ada'], false],
+    [[], ['eva', 'mira'], false],
+  ];
+  for (const [requester, approver, isSecondPerson] of issuers)
+    it(`${isSecondPerson ? 'counts' : 'does not count'} with keys from [${requester}] and [${approver}]`, () => {
+      const approved = {
+        ...record,
+        key_issuers_json: JSON.stringify(requester),
+        approver_issuers_json: JSON.stringify(approver),
+      };
+      const verdicts = (selfApprovalAllowed: boolean) => {
+        const settings = settingsWith({ selfApprovalAllowed });
+        return [
+          canDecide(approved, { ...tom, keyIssuers: approver }, settings),
+          hasApproval(approved, settings),
+        ].map(({ code }) => code);
+      };
+      const expected = isSecondPerson ? null : 'key_made_by_requester';
+      assert.deepEqual(verdicts(false), [expected, expected]);
+      assert.deepEqual(verdicts(true), [null, null]);
+    });
 });
 
 describe('the permissions of a key', () => {
@@ -143,8 +166,8 @@ describe('the permissions of a key', () => {
     });
   });
 
-  it("do not make it a trusted NetBox if they are a person's", () =>
-    assert.equal(isTrustedNetBox(actorNamed('netbox', ['netbox_plugin', 'admin']), settingsWith()), false));
+  it('do not make it a trusted NetBox, whatever its name', () =>
+    assert.equal(isTrustedNetBox(actorNamed('netbox', ['netbox_plugin']), settingsWith()), false));
 
   it('make it a trusted NetBox only if it is on the configured list', () => {
     const settings = settingsWith({ trustedNetBoxActors: ['inventory', 'staging'] });

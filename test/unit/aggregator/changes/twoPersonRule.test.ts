@@ -1,17 +1,20 @@
 import assert from 'node:assert/strict';
 import { ChangeRejectedError } from '../../../../src/aggregator/changes/facts/changeRejectedError.ts';
 import { type IntentActor, onBehalfOf } from '../../../../src/aggregator/changes/facts/intentActor.ts';
+import type { NetBoxDeletionRequest } from '../../../../src/aggregator/plugin/changes/netboxVms.ts';
 import { NetBoxDeletions } from '../../../../src/aggregator/plugin/netboxDeletions.ts';
 import { permissions } from '../../../../src/contract/intent/permissions.ts';
 import { ApprovalHarness, request, target } from './approvalHarness.ts';
-import { actorNamed } from './fakeCluster.ts';
+import { actorNamed, settingsWith } from './fakeCluster.ts';
 
 /** Tries every way to an approval with one key, and returns whether one of them worked. */
-async function approvesAlone(actor: IntentActor): Promise<boolean> {
-  const { service, cluster, store } = new ApprovalHarness();
+async function approvesAlone(actor: IntentActor, inNetBox: NetBoxDeletionRequest | null): Promise<boolean> {
+  const harness = new ApprovalHarness();
+  harness.settings = settingsWith({ trustedNetBoxActors: ['cmdb'] });
+  const { service, cluster, store } = harness;
   const netbox = new NetBoxDeletions({
     intent: service,
-    resolve: async () => ({ cluster, request: null }),
+    resolve: async () => ({ cluster, request: inNetBox }),
   });
   // Only the approval matters, so the guest need not be destroyed.
   service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
@@ -30,7 +33,7 @@ async function approvesAlone(actor: IntentActor): Promise<boolean> {
  * Returns every set of permissions with which a key of this name approves its own request. The search branches on each permission
  * that the code checks, so it covers all combinations without running those that differ only in permissions that are never read.
  */
-async function selfApprovingSets(name: string): Promise<string[][]> {
+async function selfApprovingSets(name: string, inNetBox: NetBoxDeletionRequest | null): Promise<string[][]> {
   const found: string[][] = [];
   let covered = 0;
   for (const left = [new Map<string, boolean>()]; left.length > 0; ) {
@@ -42,7 +45,7 @@ async function selfApprovingSets(name: string): Promise<string[][]> {
       }
       return responses.get(permission) === true;
     };
-    if (await approvesAlone({ ...actorNamed(name), has }))
+    if (await approvesAlone({ ...actorNamed(name), has }, inNetBox))
       found.push(permissions.filter((item) => responses.get(item) === true));
     covered += 2 ** (permissions.length - responses.size);
   }
@@ -51,12 +54,27 @@ async function selfApprovingSets(name: string): Promise<string[][]> {
 }
 
 describe('the two-person rule', () => {
-  it("holds for a person's key with any combination of permissions", async () => {
-    assert.deepEqual(await selfApprovingSets('mira'), []);
+  const approved: NetBoxDeletionRequest = {
+    name: null,
+    state: 'executing',
+    synced: null,
+    requesterId: 3,
+    requester: 'mira',
+    authors: [],
+    authorizerId: 4,
+    authorizer: 'tom',
+  };
+
+  it('holds for a key that is not listed, with any combination of permissions', async () => {
+    assert.deepEqual(await selfApprovingSets('netbox', approved), []);
   });
 
-  it('is delegated to NetBox only by the documented permissions of a key named netbox', async () => {
-    assert.deepEqual(await selfApprovingSets('netbox'), [
+  it('holds for a listed key without an approval in NetBox', async () => {
+    assert.deepEqual(await selfApprovingSets('cmdb', null), []);
+  });
+
+  it('is delegated to NetBox only by the documented permissions of a listed key', async () => {
+    assert.deepEqual(await selfApprovingSets('cmdb', approved), [
       ['intent_delete_vm', 'authorize_deletion_request', 'netbox_plugin'],
     ]);
   });

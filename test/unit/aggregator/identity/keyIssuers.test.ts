@@ -24,6 +24,7 @@ function key(
     lastUsedAtMs: null,
     expiresAtMs: null,
     revokedAtMs: null,
+    suspendedAtMs: null,
     ...more,
   };
 }

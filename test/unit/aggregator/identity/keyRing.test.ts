@@ -25,6 +25,7 @@ function storedOf({ id, key }: GeneratedKey): StoredKey {
     lastUsedAtMs: null,
     expiresAtMs: null,
     revokedAtMs: null,
+    suspendedAtMs: null,
   };
 }
 

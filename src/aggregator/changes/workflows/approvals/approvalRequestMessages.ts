@@ -9,26 +9,24 @@ export const approvalRequestMessages = defineFindings('approvalRequest', {
   cannotExecute: 'Executing this request requires the operator or approver role.',
   requesterUnknown:
     'The NetBox user who requested this deletion is unknown, so the approver could be the same person. Reject this request and request the deletion with your own key. To identify future requesters, allow the NetBox token to view branches, apply jobs, deletion requests and users.',
-  ownRequest: 'You created this request, so another person must approve it.',
+  ownRequest:
+    'You created this request, so another person must approve it. They need single sign-on, or a key from "proxbox-aggregator keys create" on the server.',
   selfApprovalHint:
     'If you work alone, an administrator can allow self-approval on the Access page, or with "proxbox self-approval on".',
   personRequired:
     'This aggregator does not accept approvals from API keys. Sign in through single sign-on to approve the request.',
   approvedWithKey:
     'This request was approved with an API key, which this aggregator no longer accepts. Reject it and create a new request.',
-  commonKeyHolder:
-    '{person} issued the key that created this request, and could therefore be both requester and approver. Ask another approver to sign in and review it.',
-  keyIssuedByRequester:
-    'Your key was issued by the requester. Ask another administrator to rotate it, or use a different key.',
-  keyIndirectlyIssuedByRequester:
-    'Your key was issued by {issuer}, whose own key was issued by the requester. Ask the server administrator to run "keys rotate" on the server, or use a different key.',
-  keyNotIssuedOnServer:
-    'This aggregator accepts requests and approvals only from keys that were issued on the server, and {issuer} may have a copy of your key. Ask the server administrator to run "keys rotate --id {keyId}".',
+  requesterKeyShared:
+    '{person} could be both requester and approver, because a key counts as the person who issued or rotated it. For a second person, run "proxbox-aggregator keys rotate" on the server for the requester\'s key, reject this request and create it again.',
+  approverKeyShared:
+    '{person} could be both requester and approver, because a key counts as the person who issued or rotated it. For a second person, run "proxbox-aggregator keys rotate" on the server for the approver\'s key, and approve with the new secret.',
   notPending: 'Only a pending request can be approved. The state of this request is "{state}".',
   notRejectable: 'This request can no longer be rejected. Its state is "{state}".',
   notExecutable: 'Only an approved request can be executed. The state of this request is "{state}".',
   approverMissing: 'No approver is recorded for this request.',
-  selfApprovalRevoked: 'This request was approved by its requester, but self-approval is no longer allowed.',
+  selfApprovalRevoked:
+    'This request was approved by its requester, but self-approval is no longer allowed. Reject it, and create a new one for a second person to approve.',
 
   notCreated: 'No request was created.',
   guestMissing: 'VMID {vmid} does not exist in {cluster}.',

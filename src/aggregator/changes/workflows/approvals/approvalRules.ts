@@ -1,5 +1,6 @@
 import { joinSentences } from '../../../../base/text.ts';
 import type { ActionPermission } from '../../../../contract/intent/approvalRequest.ts';
+import { parseStoredStrings } from '../../../store/database/storedStrings.ts';
 import type { AnyRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { isGuestRequest } from '../../../store/repositories/approvalRequestRepository.ts';
 import type { IntentActor } from '../../facts/intentActor.ts';
@@ -7,13 +8,12 @@ import type { IntentSettings } from '../../facts/intentSettings.ts';
 import { permissionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { decidePermission } from './decidePermission.ts';
-import { sharedKeyRejection } from './keyTrust.ts';
 import {
+  type Approver,
   findCommonKeyHolder,
   isLinkedToRequester,
   isRequesterUnknown,
   mayBeRequester,
-  type RequestOrigin,
 } from './requester.ts';
 import { subjectDeclarations } from './subjectDeclarations.ts';
 
@@ -34,34 +34,32 @@ export function canDecide(
   if (!actor.has(decidePermission)) return deny('permission_missing', approvalRequestMessages.cannotDecide());
   if (!isAcceptedApprover(actor.actor, settings))
     return deny('person_required', approvalRequestMessages.personRequired());
-  if (!settings.selfApprovalAllowed && mayBeRequester(actor.actor, record, settings.people))
-    return deny(
-      'self_approval_not_allowed',
-      joinSentences(
-        approvalRequestMessages.ownRequest(),
-        settings.hasStrictApprovals === true ? null : approvalRequestMessages.selfApprovalHint(),
-      ),
-    );
-  if (!settings.selfApprovalAllowed && isRequesterUnknown(actor.actor, record))
-    return deny('requester_unknown', approvalRequestMessages.requesterUnknown());
-  // The issuer of a key has seen its secret and could act as both people, even through a chain of keys.
-  if (
-    !settings.selfApprovalAllowed &&
-    actor.keyIssuers.some((issuerName) => mayBeRequester(issuerName, record, settings.people))
-  )
-    return deny(
-      'key_made_by_requester',
-      actor.keyIssuer !== null && mayBeRequester(actor.keyIssuer, record, settings.people)
-        ? approvalRequestMessages.keyIssuedByRequester()
-        : approvalRequestMessages.keyIndirectlyIssuedByRequester({ issuer: String(actor.keyIssuer) }),
-    );
-  const holder = settings.selfApprovalAllowed
-    ? undefined
-    : findCommonKeyHolder(actor, record, settings.people);
-  if (holder !== undefined)
-    return deny('key_made_by_requester', approvalRequestMessages.commonKeyHolder({ person: holder.actor }));
-  const keyRejection = sharedKeyRejection(actor, settings);
-  return keyRejection === null ? allowed : deny(keyRejection.reason, keyRejection.detail);
+  return isSecondPerson(actor, record, settings, approvalRequestMessages.ownRequest());
+}
+
+/**
+ * Applies the two-person rule. A refusal names both ways out: a second person, and self-approval.
+ *
+ * @param ownRequest the reason if the approver is the requester.
+ */
+function isSecondPerson(
+  approver: Approver,
+  record: AnyRequestRecord,
+  { selfApprovalAllowed, people }: IntentSettings,
+  ownRequest: string,
+): ActionPermission {
+  if (selfApprovalAllowed) return allowed;
+  const messages = approvalRequestMessages;
+  const refuse = (code: string, reason: string): ActionPermission =>
+    deny(code, joinSentences(reason, messages.selfApprovalHint()));
+  if (mayBeRequester(approver.actor, record, people)) return refuse('self_approval_not_allowed', ownRequest);
+  if (isRequesterUnknown(approver.actor, record))
+    return deny('requester_unknown', messages.requesterUnknown());
+  const holder = findCommonKeyHolder(approver, record, people);
+  if (holder === undefined) return allowed;
+  const reason =
+    holder.issuedKeyOf === 'requester' ? messages.requesterKeyShared : messages.approverKeyShared;
+  return refuse('key_made_by_requester', reason({ person: holder.name }));
 }
 
 /** Returns whether an actor may approve a request in its current state. */
@@ -110,18 +108,12 @@ export function canExecute(
 }
 
 /** Returns whether an approval is still valid under the current settings. */
-export function hasApproval(
-  record: Pick<AnyRequestRecord, 'authorizer'> & RequestOrigin,
-  settings: IntentSettings,
-): ActionPermission {
+export function hasApproval(record: AnyRequestRecord, settings: IntentSettings): ActionPermission {
   if (record.authorizer === null) return deny('not_authorized', approvalRequestMessages.approverMissing());
   if (!isAcceptedApprover(record.authorizer, settings))
     return deny('person_required', approvalRequestMessages.approvedWithKey());
-  if (!settings.selfApprovalAllowed && mayBeRequester(record.authorizer, record, settings.people))
-    return deny('self_approval_not_allowed', approvalRequestMessages.selfApprovalRevoked());
-  if (!settings.selfApprovalAllowed && isRequesterUnknown(record.authorizer, record))
-    return deny('requester_unknown', approvalRequestMessages.requesterUnknown());
-  return allowed;
+  const approver = { actor: record.authorizer, keyIssuers: parseStoredStrings(record.approver_issuers_json) };
+  return isSecondPerson(approver, record, settings, approvalRequestMessages.selfApprovalRevoked());
 }
 
 /** Under `approvals.peopleOnly`, not even a linked key counts, because an administrator can link it to anyone. */

@@ -161,6 +161,7 @@ export class ApprovalService {
       {
         state: 'approved',
         authorizer: actor.actor,
+        approver_issuers_json: JSON.stringify(actor.keyIssuers),
         approved_at_ms: nowMs,
         updated_at_ms: nowMs,
         // The approver has just reviewed the guest, so the expiry period starts again.

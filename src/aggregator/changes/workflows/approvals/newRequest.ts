@@ -16,7 +16,6 @@ import type { IntentActor } from '../../facts/intentActor.ts';
 import { type IntentSettings, type ReadIntentSettings, requireWrites } from '../../facts/intentSettings.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import { actorEntry } from './historyEntries.ts';
-import { sharedKeyRejection } from './keyTrust.ts';
 import { expiryTimeMs } from './requestExpiry.ts';
 import { requirePermission } from './requestGuards.ts';
 
@@ -40,8 +39,6 @@ export async function requireRequester(
   const settings = await options.settings();
   requireWrites(settings, cluster);
   requirePermission(actor, permission);
-  const keyRejection = sharedKeyRejection(actor, settings);
-  if (keyRejection !== null) throw keyRejection;
   return settings;
 }
 

@@ -15,9 +15,9 @@ import { type IntentActor, serverActorSuffix } from '../../facts/intentActor.ts'
 /** The fields of a request that identify its requester. */
 export type RequestOrigin = Pick<ApprovalRequestRecord, 'requested_by' | 'run_uuid'>;
 
-/** Returns the name under which an approval in a trusted NetBox is recorded. */
+/** Returns the name under which an approval in a trusted NetBox is recorded. No key can have parentheses in its name. */
 export function netboxApproverName(keyActor: string): string {
-  return `${keyActor} - approved there`;
+  return `${keyActor} (approved there)`;
 }
 
 /** Whether an actor is the requester. For a request from NetBox, its users and its key all are. */
@@ -56,14 +56,28 @@ export function isLinkedToRequester(
   );
 }
 
-/** Returns a person who has seen the requester's key, and who is the approver or has seen the approver's key too. */
+/** An approver, with everyone who could know their key. */
+export type Approver = Pick<IntentActor, 'actor' | 'keyIssuers'>;
+
+/**
+ * Returns a person who could have used both the requester's key and the approver's, and whether that follows from the
+ * issuer of the requester's key. A key counts as everyone in its chain of issuers, because each saw a secret that leads
+ * to it. The server's command line is no person.
+ */
 export function findCommonKeyHolder(
-  approver: IntentActor,
-  request: Pick<ApprovalRequestRecord, 'key_issuers_json'>,
+  { actor, keyIssuers }: Approver,
+  request: RequestOrigin & Pick<ApprovalRequestRecord, 'key_issuers_json'>,
   people: readonly Person[] = [],
-): Person | undefined {
-  const approverNames = [approver.actor, ...approver.keyIssuers];
-  return findCommonPerson(people, parseStoredStrings(request.key_issuers_json), approverNames);
+): { readonly name: string; readonly issuedKeyOf: 'requester' | 'approver' } | undefined {
+  const requester = keyIssuers.find((issuer) => mayBeRequester(issuer, request, people));
+  if (requester !== undefined) return { name: requester, issuedKeyOf: 'approver' };
+  const approverNames = [actor, ...keyIssuers.filter((issuer) => !isServerActor(issuer))];
+  const name = parseStoredStrings(request.key_issuers_json).find(
+    (issuer) =>
+      approverNames.some((other) => isSameActor(issuer, other)) ||
+      findCommonPerson(people, [issuer], approverNames) !== undefined,
+  );
+  return name === undefined ? undefined : { name, issuedKeyOf: 'requester' };
 }
 
 /**
@@ -82,7 +96,7 @@ export function findOtherKeyIssuer(
     isSameActor(name, holder) ||
     people.some((person) => isLinkedKey(person, name) && isLinkedKey(person, holder));
   return [...(issuer === null ? [] : [issuer]), ...parseStoredStrings(request.key_issuers_json)].find(
-    (name) => !name.endsWith(serverActorSuffix) && !isHolder(name),
+    (name) => !isServerActor(name) && !isHolder(name),
   );
 }
 
@@ -90,6 +104,10 @@ export function findOtherKeyIssuer(
 export function isRequesterUnknown(approver: string, request: RequestOrigin): boolean {
   const delegation = delegationOf(request);
   return delegation?.users.length === 0 && approver !== netboxApproverName(delegation.keyActor);
+}
+
+function isServerActor(name: string): boolean {
+  return name.endsWith(serverActorSuffix);
 }
 
 function requesterNames(request: RequestOrigin): string[] {
