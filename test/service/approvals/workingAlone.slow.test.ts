@@ -139,6 +139,7 @@ describe('an aggregator with one person', () => {
     await applyDeletion('--yes', key);
     const note = messagePattern(requestPageMessages.keyIssuer, { issuer: 'mira', user: 'tom' });
     assert.match((await cli('approvals 1')).stdout, note);
+    await cli('self-approval on --yes');
     const [prompt] = await flows.run('deletion.approve', { connectionId: 'main', requestId: 1 }, null);
     assert.match(prompt?.text ?? '', note);
   });
@@ -203,6 +204,24 @@ describe('an aggregator with one person', () => {
       assert.deepEqual([await states(), service.deleteRequestCount()], [['rejected'], 0]);
       assert.equal((await applyDeletion('--self-approve scratch')).code, exitCodes.ok);
       assert.deepEqual([service.guest(150), await aboutRequests('ntfy')], [undefined, []]);
+    });
+
+    for (const state of ['pending', 'approved'])
+      it(`finishes the ${state} request of an interrupted apply`, async () => {
+        await applyDeletion('--yes');
+        if (state === 'approved') await cli('approve 1 --confirm 150');
+        assert.equal((await applyDeletion('--yes')).code, exitCodes.ok);
+        assert.equal((await applyDeletion('--yes --self-approve shop')).code, exitCodes.incomplete);
+        assert.deepEqual(await states(), [state]);
+        const { code, stderr } = await applyDeletion('--yes --self-approve scratch');
+        assert.deepEqual([code, service.guest(150)], [exitCodes.ok, undefined], stderr);
+        assert.equal((await applyDeletion('--yes --self-approve scratch')).code, exitCodes.ok);
+      });
+
+    it("is incomplete if the deletion waits in another person's request", async () => {
+      await applyDeletion('--yes', (await issueKey()).raw_key);
+      const { code } = await applyDeletion('--yes --self-approve scratch');
+      assert.deepEqual([code, await states()], [exitCodes.incomplete, ['pending']]);
     });
 
     it('does not announce a withdrawn request later, when self-approval is off', async () => {

@@ -98,10 +98,8 @@ export const executeCommand = defineCommand<{ readonly confirm?: string }>(
     const isOwnPending = current.state === 'pending' && current.requested_by === (await server.me()).actor;
     // A script's --confirm has never approved a request.
     const isScripted = options.confirm !== undefined && options.selfApprove === undefined;
-    if (isOwnPending && !isScripted && (await finishesAtOnce(server, current.cluster ?? '', options))) {
-      await confirmDecision(server, id, 'execute', options, 'approve');
-      return printExecution(options, await approveAndExecute(server, current, options));
-    }
+    if (isOwnPending && !isScripted && (await finishesAtOnce(server, current.cluster ?? '', options)))
+      return printExecution(options, await resumeRequest(server, current, options));
     const request = await confirmDecision(server, id, 'execute', options);
     return printExecution(options, await execute(server, request));
   },
@@ -181,6 +179,17 @@ export async function finishRequest(
     );
     throw error;
   }
+}
+
+/** Finishes an earlier request of the user with one confirmation. A refusal leaves it open. */
+export async function resumeRequest(
+  server: ServerConnection,
+  request: ApprovalRequest,
+  options: CommonOptions,
+): Promise<ApprovalRequest> {
+  const firstStep = request.state === 'pending' ? 'approve' : 'execute';
+  await confirmDecision(server, String(request.id), 'execute', options, firstStep);
+  return approveAndExecute(server, request, options);
 }
 
 function asksToKeep(id: number, reason: string): Promise<boolean> {

@@ -1,7 +1,12 @@
 import { Option } from 'commander';
 import { ServerRejectionError } from '../../../client/apiCaller.ts';
 import { documentToDiffs } from '../../../contract/intent/intentDocument.ts';
-import { type ClassifiedFinding, type PlanReply, planReplySchema } from '../../../contract/intent/plan.ts';
+import {
+  type ClassifiedFinding,
+  type PlanReply,
+  type PlanVerdict,
+  planReplySchema,
+} from '../../../contract/intent/plan.ts';
 import type { IntentRun } from '../../../contract/intent/run.ts';
 import { toWire } from '../../../contract/wireNames.ts';
 import { applyConfirmation, planFindings } from '../../../ui/changes/applyConfirmation.ts';
@@ -73,7 +78,13 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
       .argument('<FILE>', messages.fileArgument()),
   async (server, [file = ''], options) => {
     const report = await planFile(server, file, options, true);
-    if (report.plan === null || report.code !== exitCodes.changes) {
+    const isApplicable = report.code === exitCodes.changes || report.code === exitCodes.ok;
+    const isAtOnce =
+      report.plan !== null &&
+      isApplicable &&
+      report.plan.verdicts.some(deletesGuest) &&
+      (await finishesAtOnce(server, report.cluster, options));
+    if (report.plan === null || (report.code !== exitCodes.changes && !isAtOnce)) {
       printPlan(options, report);
       return report.code;
     }
@@ -87,7 +98,6 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
     if (reportOpenRisks(applied, acceptedRisks)) return exitCodes.blocked;
     const diffs = withSecretValues(report.diffs, await readGuestSecrets(neededSecrets(plan, report.diffs)));
     const counts = countVerdicts(plan.verdicts);
-    const isAtOnce = counts.delete > 0 && (await finishesAtOnce(server, cluster, options));
     // Deletions only become requests here, and each of those has its own confirmation.
     if (!isAtOnce || counts.delete < countChanges(counts))
       await confirm(applyConfirmation(plan, cluster, null, null), options);
@@ -108,21 +118,36 @@ export const applyCommand = defineCommand<Omit<PlanOptions, 'readOnly'>>(
   },
 );
 
+/** A deletion that already has a request is no change for the plan, but its guest still exists. */
+function deletesGuest({ op, no_change, findings }: PlanVerdict): boolean {
+  return (
+    op === 'delete' && (!no_change || findings.some(({ code }) => code === 'deletion_already_requested'))
+  );
+}
+
 /** Finishes the requests of a run one by one. If one fails, the rest stay open. Standard output has only the run. */
 async function finishDeletions(
   server: ServerConnection,
   { run_uuid: runUuid, results }: IntentRun,
   options: CommonOptions,
 ): Promise<number> {
-  const { exitCodeOfRequest, finishRequest } = await import('../approvals/approvalCommands.ts');
+  const { exitCodeOfRequest, finishRequest, resumeRequest } = await import(
+    '../approvals/approvalCommands.ts'
+  );
   const ids = results.flatMap((item) => item.deletion_request_id ?? []);
   const remaining = [...ids];
   try {
     for (const id of ids) {
       remaining.shift();
       const request = await server.approvalRequest(id);
-      // An earlier request may be another person's, so this command neither approves nor withdraws it.
-      const result = request.run_uuid === runUuid ? await finishRequest(server, request, options) : request;
+      let result = request;
+      if (request.run_uuid === runUuid) result = await finishRequest(server, request, options);
+      // An interrupted command leaves its request behind. Another person's is neither approved nor withdrawn.
+      else if (request.requested_by === (await server.me()).actor)
+        result = await resumeRequest(server, request, {
+          selfApprove: options.selfApprove,
+          acceptRisk: options.acceptRisk,
+        });
       printNotes(requestResultText(result));
       if (exitCodeOfRequest(result) !== exitCodes.ok) return exitCodeOfRequest(result);
     }
