@@ -301,7 +301,7 @@ function shutDownButton({ request, runningGuestId }: RequestPageInput): ActionBu
 
 function disabledReason(permission: ActionPermission | undefined): string | null {
   if (permission === undefined) return requestPageMessages.permissionNotReported();
-  return permission.allowed ? null : plainText(permission.message ?? requestPageMessages.notAllowed(), 200);
+  return permission.allowed ? null : plainText(permission.message ?? requestPageMessages.notAllowed(), 600);
 }
 
 function twoPersonRuleState(me: Me | null, cluster: string | null): StateView {

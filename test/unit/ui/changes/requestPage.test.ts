@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { approvalRequestMessages } from '../../../../src/aggregator/changes/workflows/approvals/approvalRequestMessages.ts';
 import {
   type RequestComparison,
   requestComparisonSchema,
@@ -256,6 +257,13 @@ describe('the page of an approval request', () => {
   it('disables Approve for the requester and shows the reason', () => {
     const reason = 'You asked for this, so somebody else decides.';
     assert.equal(decisions(page({ request: ownRequest() }))[approveButton], reason);
+  });
+
+  it('shows both ways out of a refusal by the two-person rule', () => {
+    const message = `${approvalRequestMessages.requesterKeyShared({ person: 'ada' })} ${approvalRequestMessages.selfApprovalHint()}`;
+    const approve = { allowed: false, code: 'key_made_by_requester', message };
+    const request = ownRequest({ allowedActions: { ...ownRequest().allowedActions, approve } });
+    assert.equal(decisions(page({ request }))[approveButton], message);
   });
 
   it('disables every decision if the server reports no permissions', () => {
