@@ -27,6 +27,7 @@ export const testRestoreOptionsSchema = lazyStrictObject(() => ({
   drill: z
     .strictObject({ start: z.boolean(), order: z.number(), delay_seconds: z.number().min(0) })
     .optional(),
+  start: z.boolean().optional().describe('With `false`, the copy is only restored. Default: `true`.'),
   delete_copy: z
     .boolean()
     .optional()

@@ -1,5 +1,4 @@
 import { joinSentences, plainText } from '../../base/text.ts';
-import type { RequestBackup } from '../../contract/intent/approvalRequest.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
 import type {
@@ -214,20 +213,6 @@ export function guestBackupState({ backup }: Pick<Guest, 'backup'>): StateView {
         reason ?? messages.notCheckedExplanation(),
       );
   }
-}
-
-/** How long a verification is taken as evidence that a backup can be read. */
-const verificationLifetimeMs = 7 * 24 * 3_600_000;
-
-/** Returns whether a backup was verified so recently that it need not be tested before it overwrites a guest. */
-export function isRecentlyVerified(
-  { verification, verified_at: verifiedAtSeconds, taken_at: takenAtSeconds }: RequestBackup,
-  nowMs: number,
-): boolean {
-  return (
-    verification === 'ok' &&
-    nowMs - (verifiedAtSeconds ?? takenAtSeconds ?? 0) * 1000 <= verificationLifetimeMs
-  );
 }
 
 /** Returns whether an entry is a finished backup of the guest, whatever its condition. */

@@ -12,7 +12,6 @@ import { hasNamedSubject } from '../../contract/intent/requestSubjects.ts';
 import type { Finding } from '../../contract/operate/finding.ts';
 import { about, explain, toGuestSubject } from '../../contract/operate/findingCatalog.ts';
 import type { ChangePreview } from '../../contract/pages/changePreview.ts';
-import { isRecentlyVerified } from '../../domain/states/backupStates.ts';
 import type { Confirmation } from '../changes/applyConfirmation.ts';
 import { formatGuestTitle } from '../changes/planText.ts';
 import { actionMessagesOf, dataLossWarning } from '../changes/requestActions.ts';
@@ -71,9 +70,6 @@ export function requestFindings(request: CheckedRequest, nowMs: number, shutsDow
     ...ranked.filter(({ code }) => !shutsDown || !stillRunning.includes(code)),
     ...about(subject, [
       ...shutdown,
-      ...(request.backup === undefined || isRecentlyVerified(request.backup, nowMs)
-        ? []
-        : [messages.notVerified.finding()]),
       ...(excluded.length === 0
         ? []
         : [messages.disksExcluded.finding({ disks: formatNameList(excluded, 6) })]),

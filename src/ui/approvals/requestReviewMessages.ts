@@ -18,7 +18,6 @@ export const requestReviewMessages = defineFindings('requestReview', {
   toSnapshot: 'On {cluster}, to the snapshot {snapshot}',
   formerGuest: 'The former {guest}',
   shutsDownFirst: outage('Downtime', 'Will be shut down first'),
-  notVerified: weakens('Backup', 'Not verified, and the disks are deleted first'),
   disksExcluded: weakens('Not in backups', '{disks}'),
   volume: losesData('{category}', '{name} ({size}) will be deleted'),
   backups: losesData('Backups', '{count} {count:backup|backups} of {size} will be deleted'),

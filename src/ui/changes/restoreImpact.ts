@@ -2,7 +2,7 @@ import { formatAge } from '../../base/format.ts';
 import { formatDayAndTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { RequestBackup } from '../../contract/intent/approvalRequest.ts';
-import { explainVerdict, isRecentlyVerified } from '../../domain/states/backupStates.ts';
+import { explainVerdict } from '../../domain/states/backupStates.ts';
 import { restoreImpactMessages as messages } from './restoreRequestMessages.ts';
 
 /** Describes the backup to restore and the resulting data loss for an approval request that overwrites a guest. */
@@ -35,8 +35,6 @@ export function overwriteWarning(backup: RequestBackup | undefined, serverNowMs:
     backup?.verdict === 'noData'
       ? explainVerdict({ ...backup, storage: backup.volume.replace(/:.*/, '') })
       : null,
-    backup !== undefined && isRecentlyVerified(backup, serverNowMs)
-      ? messages.deletesFirst()
-      : messages.notVerified(),
+    messages.deletesFirst(),
   );
 }

@@ -34,6 +34,4 @@ export const restoreImpactMessages = defineMessages('restoreImpact', {
   loss: 'All snapshots and all changes made in the last {age} will be lost.',
   lossUnknownAge: 'All snapshots and all changes made since the backup will be lost.',
   deletesFirst: 'Proxmox deletes the disks first, so a failed restore leaves no usable guest.',
-  notVerified:
-    'The backup has not been verified in the last week, and Proxmox deletes the existing disks before it reads the backup. To test the backup, restore it to a new VMID first.',
 });

@@ -223,7 +223,7 @@ describe('the flows of a direct connection', () => {
       flows.answers.push('scratch');
       await flows.form().submit();
       assert.ok(flows.shown.prompts[0]?.text.includes(volume));
-      assert.deepEqual(await requests(), ['restore 150 succeeded']);
+      assert.deepEqual(await requests(), ['destroy 100 succeeded', 'restore 150 succeeded']);
     });
 
     it("execute the user's pending request in one step, but not another user's", async () => {

@@ -257,7 +257,8 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   };
   const destroy = () => ({});
   const rollback = () => ({ action: 'rollback', snapshot: 'then' });
-  const overwrite = (vmid: number) => ({ action: 'restore', backup: putBackup(cluster, vmid) });
+  // Without a test of the backup, the overwrite is the only call.
+  const overwrite = (vmid: number) => ({ action: 'restore', backup: putBackup(cluster, vmid), accept_risks: ['unproven_backup'] });
   /** A restore that fails leaves an unlocked VM without disks. */
   const lacksDisks = (vmid: number): boolean => {
     const guest = findGuest(vmid);
@@ -533,6 +534,7 @@ export async function approvedRequest(
 ): Promise<ChangeRequest> {
   const requested = await service.request('mira', 'POST', route, {
     ...body,
+    accept_risks: undefined,
     cluster: 'lab',
   });
   assert.equal(requested.status, 200, requested.text);

@@ -293,7 +293,7 @@ describe('restoring backups', () => {
         );
         assert.deepEqual(
           [...losses.keys()],
-          [key, type === 'qemu' ? 'scsi0' : 'rootfs', 'snapshots', null, 'cores'],
+          [null, key, type === 'qemu' ? 'scsi0' : 'rootfs', 'snapshots', 'cores'],
         );
 
         const ownApproval = await send('mira', `/${id}/approve`, target);
@@ -330,7 +330,8 @@ describe('restoring backups', () => {
       it(`reports that corrupt data has destroyed a ${type} guest`, async () => {
         const saved = backedUp({ type });
         await damage(saved.backup, 'data');
-        const { outcome, message } = await complete(await approvedRequest(service, targetOf(saved)));
+        const target = { ...targetOf(saved), accept_risks: ['unproven_backup'] };
+        const { outcome, message } = await complete(await approvedRequest(service, target));
         assert.equal(outcome, 'partly_done');
         assert.match(
           message ?? '',
@@ -363,7 +364,7 @@ describe('restoring backups', () => {
       });
       await restore(nextVmid++, { backup: saved.backup });
       const { id } = parseResponse(approvalRequestSchema, (await request(targetOf(saved))).body);
-      assert.deepEqual((await lossesOf(id))[0], [
+      assert.deepEqual((await lossesOf(id))[1], [
         'previous_restore_failed',
         restoreMessages.previousRestoreFailed({ node }),
       ]);

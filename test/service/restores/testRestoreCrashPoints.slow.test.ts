@@ -134,3 +134,65 @@ describe('an aggregator that is killed during a test restore', function () {
         assert.ok(endings.has(ending), `${ending} is not among ${[...endings].join('; ')}`);
     });
 });
+
+describe('an aggregator that is killed while it tests the backup of an overwrite', function () {
+  this.timeout(600_000);
+  let service: IntentService;
+  beforeEach(async () => {
+    service = await startIntentService();
+  });
+  afterEach(() => service.stop());
+
+  for (const isCorrupt of [true, false])
+    it(`overwrites the guest ${isCorrupt ? 'never, if the backup is corrupt' : 'at most once'}`, async () => {
+      const world = worldOf(service, 'lab');
+      const cluster = service.opened[0]?.changes?.intent.resolveCluster({ cluster: 'lab' }) ?? assert.fail();
+      const overwritten: number[] = [];
+      service.simulator.world.cluster('lab').writes.event(({ params }) => {
+        if ('force' in params) overwritten.push(Number(params.vmid));
+      });
+
+      /** Returns whether the first process died before the request ended. */
+      async function killAfter(ioCalls: number): Promise<boolean> {
+        const vmid = 1_000 + ioCalls;
+        putGuest(world, { vmid, node, status: 'stopped' });
+        const backup = putBackup(world, vmid);
+        if (isCorrupt) await service.admin('/storages/nas/damage', { volid: backup, part: 'data' });
+        const killSwitch = new KillSwitch(Number.POSITIVE_INFINITY, true, isWrite);
+        const shared = { cluster, store: new MemoryStore(), journal: new MemoryJournal(systemClock) };
+        const clock = processClock({ offsetMs: -3 * 60_000, isGone: () => killSwitch.isDead });
+        const first = startProcess('first', { ...shared, clock }, killSwitch, 20);
+        const target = { action: 'restore', backup, vmid, node, kind: 'qemu' } as const;
+        const { id } = await first.approvals.request(cluster, actorNamed('mira'), {
+          ...target,
+          reason: null,
+          runUuid: null,
+        });
+        await first.approvals.approve(id, actorNamed('tom'), target);
+        killSwitch.arm(ioCalls, true);
+        let isSettled = false;
+        void first.executor
+          .execute(id, actorNamed('tom'), target)
+          .then(() => first.allSettled())
+          .then(() => (isSettled = true));
+        await eventually(async () => killSwitch.isDead || isSettled, Boolean);
+        const { isDead } = killSwitch;
+        if (!isDead) await first.dispose();
+        await killSwitch.lastCall;
+
+        // A recovery looks for minutes for a task that was never started.
+        const second = startProcess('second', { ...shared, clock: processClock({ speed: 50 }) }, null, 20);
+        await second.cleanup.runOnce();
+        await eventually(
+          () => shared.store.approvalRequests.find(id),
+          (request) => request?.state !== 'executing',
+        );
+        await second.dispose();
+        return isDead;
+      }
+
+      for (let ioCalls = 0; await killAfter(ioCalls); ioCalls += 13);
+      assert.deepEqual(overwritten, isCorrupt ? [] : [...new Set(overwritten)]);
+      assert.equal(overwritten.length > 1, !isCorrupt);
+    });
+});

@@ -47,7 +47,7 @@ describe('the lists of Restore Backup', () => {
 });
 
 describe('the warning of a request to overwrite a guest', () => {
-  it('starts with a backup of another guest, and says that the backup is not verified', () => {
+  it('starts with a backup of another guest, and says that the disks are deleted first', () => {
     const backup = requestBackupSchema.parse({
       volume: 'v',
       taken_at: 0,
@@ -59,7 +59,7 @@ describe('the warning of a request to overwrite a guest', () => {
       [
         restoreImpactMessages.otherNamedGuest({ name: 'old' }),
         restoreImpactMessages.loss({ age: '3h' }),
-        restoreImpactMessages.notVerified(),
+        restoreImpactMessages.deletesFirst(),
       ].join(' '),
     );
   });

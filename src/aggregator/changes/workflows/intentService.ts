@@ -32,6 +32,7 @@ import { fingerprintOf } from './guestPlans/makePlan.ts';
 import { requestLookups } from './guestPlans/requestLookups.ts';
 import { planJobChange } from './operations/backupJobs/planJobChange.ts';
 import { OperationService, parseStep } from './operations/operationService.ts';
+import { overwritePrecautions } from './operations/overwritePrecautions.ts';
 import { requireValidReferences } from './operations/stepReferences.ts';
 import { UploadService } from './uploads/uploadService.ts';
 
@@ -105,6 +106,7 @@ export class IntentService {
     const preview: Previewer = (cluster, proposal) => this.predict(cluster, proposal);
     this.approvals = new ApprovalService({
       planJobChange,
+      precautions: overwritePrecautions(() => this.operate, store.runs),
       ...shared,
       preview,
       store: store.approvalRequests,

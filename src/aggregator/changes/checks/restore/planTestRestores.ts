@@ -25,7 +25,7 @@ import { testRestoreMessages as messages } from './testRestoreMessages.ts';
 /** How many of a guest's newest backups are inspected to find a usable one. */
 const maxCandidates = 3;
 
-interface PlanContext extends TestRestorePlanRequest {
+interface ClusterContext {
   readonly intentCluster: IntentCluster;
   readonly probe: ClusterProbe;
   readonly planned: PlannedVmids;
@@ -33,6 +33,8 @@ interface PlanContext extends TestRestorePlanRequest {
   /** The VMIDs that no copy may get. */
   readonly reserved: Set<number | null>;
 }
+
+type PlanContext = ClusterContext & TestRestorePlanRequest;
 
 /**
  * Plans one test for each guest. Rejects with `HttpFailure` when the cluster cannot be read.
@@ -45,17 +47,7 @@ export async function planTestRestores(
   planned: PlannedVmids,
   queuedVmids: readonly (number | null)[],
 ): Promise<PlannedTest[]> {
-  const list = await listBackups(intentCluster.api, {});
-  // A job for all guests backs up the copy too, and would then prune the backups of a deleted guest with its VMID.
-  const reserved = new Set([...list.backups.map(({ vmid }) => vmid), ...queuedVmids]);
-  const context = {
-    ...request,
-    intentCluster,
-    probe: new ClusterProbe(intentCluster.api),
-    list,
-    planned,
-    reserved,
-  };
+  const context = { ...request, ...(await readCluster(intentCluster, planned, queuedVmids)) };
   const tests: PlannedTest[] = [];
   for (const vmid of new Set(request.vmids)) {
     const copy = await planTest(context, vmid).catch((error: unknown) => {
@@ -77,6 +69,36 @@ export async function planTestRestores(
     );
   }
   return tests;
+}
+
+/** Returns the VMID for a copy that is planned elsewhere. Rejects like {@link planTestRestores}. */
+export async function reserveCopyVmid(
+  intentCluster: IntentCluster,
+  node: string,
+  planned: PlannedVmids,
+  queuedVmids: readonly (number | null)[],
+): Promise<number> {
+  return takeVmid(await readCluster(intentCluster, planned, queuedVmids), [node]);
+}
+
+async function readCluster(
+  intentCluster: IntentCluster,
+  planned: PlannedVmids,
+  queuedVmids: readonly (number | null)[],
+): Promise<ClusterContext> {
+  const list = await listBackups(intentCluster.api, {});
+  // A job for all guests backs up the copy too, and would then prune the backups of a deleted guest with its VMID.
+  const reserved = new Set([...list.backups.map(({ vmid }) => vmid), ...queuedVmids]);
+  return { intentCluster, probe: new ClusterProbe(intentCluster.api), list, planned, reserved };
+}
+
+async function takeVmid(
+  { probe, intentCluster, planned, reserved }: ClusterContext,
+  nodes: readonly string[],
+): Promise<number> {
+  for (const { byVmid } of await Promise.all(nodes.map((node) => probe.orphanedVolumes(node))))
+    for (const owner of byVmid.keys()) reserved.add(owner);
+  return planned.take(intentCluster.key, probe, reserved);
 }
 
 function testFindings(copy: PlannedTest['copy']): Finding[] {
@@ -135,13 +157,12 @@ async function nodesFor(
 }
 
 async function placeCopy(
-  { probe, intentCluster, planned, reserved, storage: chosenStorage }: PlanContext,
+  context: PlanContext,
   backup: InspectedBackup,
   nodes: readonly string[],
 ): Promise<PlannedTest['copy'] | string> {
-  for (const { byVmid } of await Promise.all(nodes.map((node) => probe.orphanedVolumes(node))))
-    for (const owner of byVmid.keys()) reserved.add(owner);
-  const vmid = await planned.take(intentCluster.key, probe, reserved);
+  const { probe, intentCluster, storage: chosenStorage } = context;
+  const vmid = await takeVmid(context, nodes);
   let refusal: string | undefined;
   for (const node of nodes) {
     const storage =

@@ -28,7 +28,10 @@ const copyOptions = { disconnect_network: true, keep_mac_addresses: false, skip_
 const spaceRisks = ['storage_may_fill', 'storage_space_unknown'];
 
 /** Returns what prevents a test restore, or `null`. Rejects with `HttpFailure`. */
-export async function testRestoreBlocker(check: RestoreCheck): Promise<CheckResult | null> {
+export async function testRestoreBlocker(
+  check: RestoreCheck,
+  startsCopy = true,
+): Promise<CheckResult | null> {
   const { backup, target, probe } = check;
   const findings = await newGuestFindings(check, copyOptions, testRestoreCall(backup, target, ''));
   const blocker = firstBlocker(findings);
@@ -39,7 +42,7 @@ export async function testRestoreBlocker(check: RestoreCheck): Promise<CheckResu
   const risk = findings.find(({ code }) => spaceRisks.includes(code));
   if (risk !== undefined)
     return blocked(risk.code, joinSentences(risk.message, messages.spaceRequired()), 'storage');
-  if (predictStartRefusal(backup) !== null) return null;
+  if (!startsCopy || predictStartRefusal(backup) !== null) return null;
   return memoryBlocker(probe, target.node, backup.listEntry.kind, backup.config.values);
 }
 

@@ -6,12 +6,20 @@ import type { ClusterEffect, Previewer } from '../../checks/consequences/proposa
 import { effectUserWarnings, removalWarnings } from '../../checks/feasibility/storageUsers.ts';
 import { type CheckResult, toReleased } from '../../checks/findings/checkResult.ts';
 import { lastBackupFindings } from '../../checks/findings/lossFindings.ts';
+import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { type ActionEffect, toEffect, toStateEffect } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
+import { type Precautions } from './precaution.ts';
+
+/** What predicts the effects that an action does not know itself. */
+export interface Predictors {
+  readonly preview: Previewer;
+  readonly precautions: Precautions;
+}
 
 /** Lists an action's own effects, followed by its consequences for the cluster; `null` if nothing could be read. */
 export async function readSideEffects(
@@ -19,7 +27,7 @@ export async function readSideEffects(
   subject: ActionSubject,
   live: LiveGuest,
   cluster: IntentCluster,
-  preview: Previewer,
+  { preview, precautions }: Predictors,
 ): Promise<ActionEffect[] | null> {
   const predicted = await action.predict(subject, live, cluster);
   if (predicted === null) return null;
@@ -27,8 +35,14 @@ export async function readSideEffects(
   if (predicted.effects.length === 0 && consequences.some(({ topic }) => topic === 'unknown')) return null;
   const users = await readStorageUsers(action, { ...subject, node: live.node }, cluster);
   if (users === null) return null;
+  const precaution = await precautions.plan(subject, live, cluster).catch((error: unknown) => {
+    if (!(error instanceof ChangeRejectedError)) throw error;
+  });
+  if (precaution === undefined) return null;
   return [
-    ...users.map((finding) => toEffect('state', null, finding)),
+    ...[...users, ...(precaution === null ? [] : [precaution.finding])].map((finding) =>
+      toEffect('state', null, finding),
+    ),
     ...predicted.effects,
     ...consequences.map(toSideEffect),
   ];

@@ -43,6 +43,7 @@ import type { JobPlanner } from './jobs/jobRequests.ts';
 import { JobRequests } from './jobs/jobRequests.ts';
 import { LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
+import { type Precautions } from './precaution.ts';
 import { previewRequest } from './previewRequest.ts';
 import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
 import { journalFields, requireTarget } from './requestGuards.ts';
@@ -58,6 +59,7 @@ export interface ApprovalServiceOptions {
   readonly clusterOf: (key: string) => IntentCluster | null;
   readonly planJobChange: JobPlanner;
   readonly preview: Previewer;
+  readonly precautions: Precautions;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -77,10 +79,12 @@ export class ApprovalService {
   readonly jobs: JobRequests;
   readonly confirmations: GuestConfirmations;
   readonly expiry: RequestExpiry;
+  readonly precautions: Precautions;
 
   constructor(options: ApprovalServiceOptions) {
     this.#options = options;
-    this.guests = new LiveGuests(options.store, options.clock, options.preview);
+    this.guests = new LiveGuests(options.store, options.clock, options);
+    this.precautions = options.precautions;
     this.pendingTags = new PendingTagManager({ ...options, guests: this.guests });
     this.jobs = new JobRequests(options);
     this.confirmations = new GuestConfirmations(options);
@@ -217,14 +221,24 @@ export class ApprovalService {
     const volumeUse = await this.guests.volumeUse(actionOf(record), subject, cluster);
     const consequence = approvalRequestMessages.notApprovedNow();
     requireUnusedVolumes(volumeUse, cluster, consequence);
+    const precaution = await this.precautions.plan(subject, live, cluster);
     // A test restore has created the disks of its copy, so no other guest depends on them.
     if (record.is_test_copy !== 1) {
       const users = (await readStorageUsers(actionOf(record), subject, cluster)) ?? [];
-      const findings = [...users, ...findingsIn(requestFindings(volumeUse, cluster))];
+      const findings = [
+        ...users,
+        ...findingsIn(requestFindings(volumeUse, cluster)),
+        ...(precaution === null ? [] : [precaution.finding]),
+      ];
       requireAcceptedRisks(findings, acceptedRisks ?? [], consequence);
     }
     const activity = await this.guests.readActivity(record, live, cluster);
-    return { fingerprint: approvalFingerprint(live.snapshot), activity, volumeGaps: volumeGaps(volumeUse) };
+    return {
+      fingerprint: approvalFingerprint(live.snapshot),
+      activity,
+      volumeGaps: volumeGaps(volumeUse),
+      precaution: acceptedRisks?.includes('unproven_backup') ? 'waived' : precaution?.step?.operation,
+    };
   }
 
   /** Rejects or withdraws a request. This works without write access, because it preserves the guest. */

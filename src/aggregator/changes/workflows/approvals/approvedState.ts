@@ -23,6 +23,8 @@ const stateSchema = z.object({
   credential: z.string().optional(),
   /** What could not be checked for shared volumes. Releases before 0.5.0 did not check. */
   volumeGaps: z.array(z.string()).optional(),
+  /** What the approver saw as the first step of an overwrite, or that they accepted the risk of having none. */
+  precaution: z.enum(['test_restore', 'backup', 'waived']).optional(),
   /** The guest's replication jobs when the call was sent. A deletion removes them. */
   replicationJobs: z.array(z.object({ job: z.string(), target: z.string() })).optional(),
 });
@@ -51,6 +53,7 @@ export function approvedStateOf({ approved_material: stored }: AnyRequestRecord)
   readonly activity: GuestActivity | null;
   readonly credential?: string | undefined;
   readonly volumeGaps?: readonly string[] | undefined;
+  readonly precaution?: ApprovedState['precaution'];
   readonly replicationJobs?: ReplicationJobs;
 } {
   return stateSchema.safeParse(parseJson(stored)).data ?? { fingerprint: stored, activity: null };

@@ -63,10 +63,19 @@ export class ClaimedRequest<Request extends AnyRequestRecord> {
       result = await work();
     } catch (error) {
       if (!(error instanceof RunInterruptedError)) throw error;
-      await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });
-      return;
+      return this.releaseLease();
     }
     await (result.outcome === 'refused' ? this.revertToApproved(result.message) : this.#storeResult(result));
+  }
+
+  protected async releaseLease(): Promise<void> {
+    await this.#options.store.change(this.#record, { lease_expires_at_ms: 0 });
+  }
+
+  /** Takes over the stored version, if this process still holds the request. */
+  protected async reload(): Promise<void> {
+    const stored = await this.#options.store.find(this.#record.id);
+    if (stored?.lease_owner === this.#record.lease_owner) this.#record = { ...this.#record, ...stored };
   }
 
   /** Resets the request to `approved` after a call that changed nothing. A user has to execute it again. */

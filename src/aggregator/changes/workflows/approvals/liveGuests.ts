@@ -7,14 +7,13 @@ import type {
   ApprovalRequestRecord,
   ApprovalRequestStore,
 } from '../../../store/repositories/approvalRequestRepository.ts';
-import type { Previewer } from '../../checks/consequences/proposal.ts';
 import { pendingTag } from '../../execution/guestCalls/tags.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import { changeServiceMessages } from '../../facts/changeServiceMessages.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { VolumeUse } from '../../facts/cluster/volumeUse.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
-import { describeAction, readSideEffects } from './actionEffects.ts';
+import { describeAction, type Predictors, readSideEffects } from './actionEffects.ts';
 import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { actionOf } from './actions/guardedActions.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -78,12 +77,12 @@ async function findBackupElsewhere(
 /** Reads the current state of a request's guest and compares it with the recorded state. */
 export class LiveGuests {
   readonly #store: ApprovalRequestStore;
-  readonly #preview: Previewer;
+  readonly #predictors: Predictors;
   readonly #clock: Clock;
   readonly #displayedVolumes: DisplayedVolumeFindings;
 
-  constructor(store: ApprovalRequestStore, clock: Clock, preview: Previewer) {
-    this.#preview = preview;
+  constructor(store: ApprovalRequestStore, clock: Clock, predictors: Predictors) {
+    this.#predictors = predictors;
     this.#store = store;
     this.#clock = clock;
     this.#displayedVolumes = new DisplayedVolumeFindings(clock);
@@ -112,7 +111,7 @@ export class LiveGuests {
 
   /** Lists what an action does besides its purpose; see {@link readSideEffects}. */
   sideEffects(action: GuardedAction, subject: ActionSubject, live: LiveGuest, cluster: IntentCluster) {
-    return readSideEffects(action, subject, live, cluster, this.#preview);
+    return readSideEffects(action, subject, live, cluster, this.#predictors);
   }
 
   /** Compares the guest with its state at the time of the request. */

@@ -79,7 +79,7 @@ export class RequestExecutor {
     this.#options = options;
   }
 
-  /** Executes a request and returns it once Proxmox has accepted the call. The result is stored in the request later. */
+  /** Executes a request and returns it once Proxmox has accepted the call, or its precaution has begun. The result is stored in the request later. */
   async execute(id: number, actor: IntentActor, target: RequestConfirmation): Promise<AnyRequestRecord> {
     const { clock, journal, requests } = this.#options;
     const record = await requests.find(id);
@@ -122,7 +122,7 @@ export class RequestExecutor {
     target: RequestConfirmation,
   ): Promise<AnyRequestRecord> {
     const { requests } = this.#options;
-    const current = await actor.refresh();
+    const current = await (actor.approver ?? actor).refresh();
     if (current === null)
       throw new ChangeRejectedError(403, 'key_revoked', approvalRequestMessages.cannotDecide());
     await requests.approve(id, current, target);

@@ -7,7 +7,7 @@ import type {
 export type Send = () => Promise<{ readonly record: AnyRequestRecord; readonly finished: Promise<void> }>;
 
 /** Checks the write switches and the approver again, and stores the time of sending. */
-type MarkSent = <Request extends AnyRequestRecord>(
+export type MarkSent = <Request extends AnyRequestRecord>(
   record: Request,
   patch: ApprovalRequestPatch,
 ) => Promise<Request>;

@@ -30,7 +30,7 @@ import type { Previewer } from '../../checks/consequences/proposal.ts';
 import { previewRestoreWithConsequences } from '../../checks/consequences/restoreConsequences.ts';
 import { listOwnedBackups } from '../../checks/restore/listOwnedBackups.ts';
 import { PlannedVmids } from '../../checks/restore/plannedVmids.ts';
-import { planTestRestores } from '../../checks/restore/planTestRestores.ts';
+import { planTestRestores, reserveCopyVmid } from '../../checks/restore/planTestRestores.ts';
 import type { ChangeResult } from '../../execution/changeResult.ts';
 import { RunInterruptedError } from '../../execution/runErrors.ts';
 import { finishItem } from '../../execution/runs/auditedItem.ts';
@@ -355,9 +355,19 @@ export class OperationService {
 
   /** Plans test restores. Rejects with a 502 {@link ChangeRejectedError} when the cluster cannot be read. */
   async planTestRestores(cluster: IntentCluster, request: TestRestorePlanRequest): Promise<PlannedTest[]> {
-    const steps = await this.#options.store.runs.listUnfinishedTestRestores();
-    const queued = steps.filter((step) => step.cluster === cluster.key).map(({ vmid }) => vmid);
+    const queued = await this.#queuedCopies(cluster);
     return mapReadErrors(cluster, planTestRestores(cluster, request, this.#plannedVmids, queued));
+  }
+
+  /** Returns a VMID for a test copy on a node, which no other plan gets. Rejects like {@link planTestRestores}. */
+  async reserveCopyVmid(cluster: IntentCluster, node: string): Promise<number> {
+    const queued = await this.#queuedCopies(cluster);
+    return mapReadErrors(cluster, reserveCopyVmid(cluster, node, this.#plannedVmids, queued));
+  }
+
+  async #queuedCopies({ key }: IntentCluster): Promise<(number | null)[]> {
+    const steps = await this.#options.store.runs.listUnfinishedTestRestores();
+    return steps.filter((step) => step.cluster === key).map(({ vmid }) => vmid);
   }
 
   /**

@@ -3,6 +3,7 @@ import {
   informs,
   losesData,
   outage,
+  risky,
 } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Blockers, side effects and results of a restore over an existing guest. */
@@ -48,6 +49,33 @@ export const overwriteMessages = defineFindings('overwrite', {
     'Notes, pending changes and firewall rules',
     'Pending changes will be discarded, and the notes will be replaced. If the backup contains firewall rules, they will replace the current rules.',
   ),
+
+  testsFirst: informs(
+    'First',
+    'Tests the backup, then deletes the test copy',
+    'The backup is first restored to a temporary copy, which is never started and is then deleted. If that restore fails, the guest is not overwritten.',
+  ),
+  backsUpFirst: informs(
+    'First',
+    'Backs up the guest to {storage}',
+    'The backup cannot be tested, so the guest is first backed up to {storage}. No other backup is pruned.',
+  ),
+  unproven: risky(
+    'unproven_backup',
+    losesData(
+      'Backup',
+      'Untested; if it is corrupt, the guest is lost',
+      'The backup was not verified or tested in the last week, and Proxmox deletes the disks before it reads the backup.',
+    ),
+  ),
+  cannotTest: 'The backup cannot be tested: {reason}',
+  cannotBackUp: 'The guest cannot be backed up first: {reason}',
+  diskExcluded: 'Its backups exclude {key}.',
+  noRoomForBackup: 'No backup storage has {size} free.',
+  backupSizeUnknown: 'The size of its disks is unknown.',
+  unprovenSinceApproval: 'Make room and execute the request again, or reject it and create a new one.',
+  testFailed: 'The test of the backup failed.',
+  backupFailed: 'The guest could not be backed up first.',
 
   guestRemoved:
     'The restore failed: {error}. Proxmox removed {guest}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',

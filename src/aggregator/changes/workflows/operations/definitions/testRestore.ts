@@ -20,12 +20,15 @@ export const testRestore: Operation<NewGuestSubject, TestRestoreOptions> = {
     const probe = new ClusterProbe(api);
     const backup = await inspectBackup(api, probe, node, options.backup);
     if ('code' in backup) return backup;
-    return testRestoreBlocker({
-      backup,
-      target: { vmid, node, storage: options.storage ?? null },
-      probe,
-      users,
-    });
+    return testRestoreBlocker(
+      {
+        backup,
+        target: { vmid, node, storage: options.storage ?? null },
+        probe,
+        users,
+      },
+      options.start,
+    );
   },
   async call({ vmid, node }, options, { api, stepId }) {
     const backup = await inspectBackup(api, new ClusterProbe(api), node, options.backup);

@@ -27,8 +27,8 @@ export interface TestProgress extends Pick<RestoreTest, 'stage' | 'hasFailed' | 
   readonly waitedMs?: number;
   /** What was not checked, although the test passed. */
   readonly remark?: string;
-  /** The settings with which the copy was started. */
-  readonly startedWith?: CopyState['settings'];
+  /** The settings that the test has given the copy. */
+  readonly testedWith?: CopyState['settings'];
 }
 
 type LiveContext = FollowUpContext & { readonly live: NonNullable<FollowUpContext['live']> };
@@ -39,7 +39,11 @@ const minRunningPolls = 10;
 /** Returns how far the copy got. It may leave the copy running. */
 export async function bootCopy(
   copy: TestCopy,
-  { drill, agent_timeout_seconds: timeoutSeconds = defaultAgentTimeoutSeconds }: TestRestoreOptions,
+  {
+    drill,
+    start: startsCopy = true,
+    agent_timeout_seconds: timeoutSeconds = defaultAgentTimeoutSeconds,
+  }: TestRestoreOptions,
   context: LiveContext,
 ): Promise<TestProgress> {
   const { clock, live } = context;
@@ -55,6 +59,7 @@ export async function bootCopy(
     await copy.disconnect(restored);
     if (drill !== undefined) await live.record({ copyContents: contentsOf(restored.settings) });
     if (drill?.start === false) return progress;
+    if (!startsCopy) return { ...progress, testedWith: (await copy.read()).settings };
     const waitingSinceMs = clock.now();
     if (drill !== undefined) {
       await live.report(messages.waitingForOthers());
@@ -81,7 +86,7 @@ export async function bootCopy(
       stage: 'started',
       reachedAtMs: clock.now(),
       waitedMs,
-      startedWith: state.settings,
+      testedWith: state.settings,
     };
     if (drill !== undefined) await live.record({ nextStartMs: clock.now() + drill.delay_seconds * 1000 });
     progress = {

@@ -58,15 +58,15 @@ function toRejection(error: unknown): ChangeRejectedError {
 /** The user agreed to delete a copy that has passed, and with which nothing but its test has worked. */
 async function findReasonToKeep(
   { guest: { node, vmid }, settings }: CopyState,
-  { problem, startedWith }: TestProgress,
+  { stage, problem, testedWith }: TestProgress,
   { cluster, item }: FollowUpContext,
 ): Promise<string | null> {
   if (problem !== null || item.upid === null) return messages.copyKeptForReview();
-  if (node !== item.node || !deepEqual(settings, startedWith)) return messages.copyUsed();
+  if (node !== item.node || !deepEqual(settings, testedWith)) return messages.copyUsed();
   const tasks = await orNull(listRecentTasks(cluster.api, { node, vmid, types: activityTypes }));
   if (tasks === null) return messages.copyUseUnknown();
   const restoredAt = parseUpid(item.upid).startSeconds ?? 0;
   const sinceRestore = tasks.filter(({ startSeconds }) => (startSeconds ?? restoredAt) >= restoredAt);
-  // One of them is the test's own start.
-  return sinceRestore.length > 1 ? messages.copyUsed() : null;
+  const ownStarts = stage === 'restored' ? 0 : 1;
+  return sinceRestore.length > ownStarts ? messages.copyUsed() : null;
 }
