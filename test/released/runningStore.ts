@@ -47,12 +47,13 @@ interface StartOptions {
   readonly simulation?: Partial<SimulatorOptions>;
   /** Additional keys of the aggregator's configuration. */
   readonly settings?: object;
+  readonly port?: number;
 }
 
 /** Starts the simulator and the aggregator. */
 export async function startWithStore(
   store: StoreLocation,
-  { prepare, simulation, settings }: StartOptions = {},
+  { prepare, simulation, settings, port = 0 }: StartOptions = {},
 ): Promise<RunningStore> {
   const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
   const simulator = await startSimulator({
@@ -86,7 +87,7 @@ export async function startWithStore(
       ...settings,
     }),
   );
-  const program = await startProgram(aggregatorProgram, ['--config', config, '--port', '0'], {
+  const program = await startProgram(aggregatorProgram, ['--config', config, '--port', String(port)], {
     deadlineMs: 180_000,
   });
   const { url } = program.ready as { url: string };
