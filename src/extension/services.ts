@@ -16,11 +16,12 @@ import { createOutputLogger } from './logging/outputLogger.ts';
 import { buildNetBoxConfig, onDidChangeNetBox } from './netbox/netboxConnection.ts';
 import { createNotificationQueue } from './notifications/showNotification.ts';
 import { proxySetting, proxySettingNames } from './settings/proxySetting.ts';
+import { shortestDelay } from './settings/strictestSetting.ts';
 import {
   getLocalSetting,
   getMachineSetting,
+  getOwnAndMerged,
   getSharedSetting,
-  getUserSetting,
 } from './settings/userSettings.ts';
 import { PopUpClaims } from './sharing/popUpClaims.ts';
 import { BoundSecrets } from './storage/boundSecrets.ts';
@@ -163,8 +164,7 @@ export function createServices(context: vscode.ExtensionContext): Services {
 
 /** Returns the poll interval for servers without an event stream. An invalid setting falls back to the default. */
 function pollIntervalMs(): number {
-  const seconds = getUserSetting('pollIntervalSeconds');
-  return typeof seconds === 'number' && seconds >= 5 && seconds <= 3600 ? seconds * 1000 : 15_000;
+  return shortestDelay(getOwnAndMerged('pollIntervalSeconds'), { min: 5, max: 3600, fallback: 15 }) * 1000;
 }
 
 /** Returns how many days built-in aggregators retain the timeline. An invalid setting falls back to the default. */

@@ -11,7 +11,8 @@ import { virtualDocumentMessages } from '../../ui/flows/commandMessages.ts';
 import { haDocumentScheme } from '../documentSchemes.ts';
 import type { Services } from '../services.ts';
 import { disarmedLimitMs, disarmedSetting } from '../settings/disarmedSetting.ts';
-import { getUserSetting } from '../settings/userSettings.ts';
+import { isOnInEither } from '../settings/strictestSetting.ts';
+import { getOwnAndMerged } from '../settings/userSettings.ts';
 
 /** Publishes HA findings and alarms in the Problems panel, if the user has turned that on. */
 
@@ -103,7 +104,7 @@ export class FindingDiagnostics implements Disposable {
       (openDocument) => openDocument.uri.toString() === uri.toString(),
     );
     const alarms = model.alarms.forCluster(clusterId);
-    const isEnabled = getUserSetting(problemsSetting) === true;
+    const isEnabled = isOnInEither(getOwnAndMerged(problemsSetting), false);
     const isNeeded = (isEnabled && findings.length + alarms.length > 0) || isOpen;
     const document = isNeeded ? this.#documentOf(clusterId) : null;
     this.#published.set(clusterId, { uri, text: document?.text ?? null, alarms: signatureOf(alarms) });

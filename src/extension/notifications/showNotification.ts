@@ -6,7 +6,8 @@ import { NotificationQueue } from '../../domain/notifications/notificationQueue.
 import type { Notification } from '../../domain/notifications/notificationTypes.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { hideStickyToast, showError, showInfo, showWarning } from '../dialogs.ts';
-import { getUserSetting } from '../settings/userSettings.ts';
+import { lowestSeverity } from '../settings/strictestSetting.ts';
+import { getOwnAndMerged } from '../settings/userSettings.ts';
 import type { PopUpClaims } from '../sharing/popUpClaims.ts';
 
 /** The critical notifications that the user has not closed. VS Code keeps their pop-ups on the screen. */
@@ -18,9 +19,7 @@ const severitySetting = 'notifications.minSeverity';
 export function createNotificationQueue(popUps: PopUpClaims, logger: Logger): NotificationQueue {
   return new NotificationQueue({
     clock: systemClock,
-    minSeverity: () =>
-      (['warning', 'critical', 'off'] as const).find((level) => level === getUserSetting(severitySetting)) ??
-      'info',
+    minSeverity: () => lowestSeverity(getOwnAndMerged(severitySetting)),
     claim: ({ eventId }) => popUps.claim(eventId),
     show: (notification) => showNotification(logger, notification),
   });

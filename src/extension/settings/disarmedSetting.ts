@@ -1,15 +1,12 @@
-import { getUserSetting } from './userSettings.ts';
+import { shortestDelay } from './strictestSetting.ts';
+import { getOwnAndMerged } from './userSettings.ts';
 
 export const disarmedSetting = 'proxbox.disarmedMinutes';
-
-const defaultMinutes = 30;
 
 /**
  * Returns how long HA can be disarmed before it is reported as a problem. An invalid setting falls back to the
  * default.
  */
 export function disarmedLimitMs(): number {
-  const minutes = getUserSetting('disarmedMinutes');
-  const isValid = typeof minutes === 'number' && minutes >= 1 && minutes <= 10_080;
-  return (isValid ? minutes : defaultMinutes) * 60_000;
+  return shortestDelay(getOwnAndMerged('disarmedMinutes'), { min: 1, max: 10_080, fallback: 30 }) * 60_000;
 }

@@ -1,23 +1,23 @@
 import type { ProtectionLevel } from '../../contract/intent/protection.ts';
-import { chosenProtectionSchema } from '../../contract/intent/protection.ts';
+import { UserFacingError } from '../../ui/host/userFacingError.ts';
 import { clusterKeyOf } from '../../ui/tree/treeIds.ts';
-import { getUserSetting, setUserSetting } from './userSettings.ts';
+import { settingMessages } from './settingMessages.ts';
+import { protectionEntries, strictestLevel } from './strictestSetting.ts';
+import { getOwnAndMerged, isRemoteSetting, setUserSetting } from './userSettings.ts';
 
 /** Reads and saves the protection level of a cluster. */
 
-/** Returns the level that the user chose for a cluster, if any. A workspace cannot lower it. */
+/** Returns the level that the user chose for a cluster, if any. Neither a workspace nor remote settings can lower it. */
 export function getProtection(clusterId: string): ProtectionLevel | null {
-  const value = levels()[clusterKeyOf(clusterId)];
-  return value === undefined ? null : (chosenProtectionSchema.parse(value) ?? 'protected');
+  return strictestLevel(getOwnAndMerged('protection'), clusterKeyOf(clusterId));
 }
 
-/** Saves a cluster's protection level in the user settings. */
+/** Saves a cluster's protection level. Rejects if VS Code would write it to remote settings, where it has no effect. */
 export async function setProtection(clusterId: string, level: ProtectionLevel | null): Promise<void> {
-  const next = { ...levels(), [clusterKeyOf(clusterId)]: level ?? undefined };
+  const key = clusterKeyOf(clusterId);
+  const [own, merged] = getOwnAndMerged('protection');
+  const next = { ...protectionEntries(merged), [key]: level ?? undefined };
+  if (isRemoteSetting('protection') && strictestLevel([own, next], key) !== level)
+    throw new UserFacingError(settingMessages.protectionIsRemote());
   await setUserSetting('protection', next);
-}
-
-function levels(): Readonly<Record<string, unknown>> {
-  const value = getUserSetting('protection');
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
 }

@@ -12,6 +12,8 @@ export const settingMessages = defineMessages('setting', {
   duplicateId: 'The ID "{id}" is already used by another connection',
   pinRequiresHttps:
     'A pinned certificate requires "useHttps". Without it, the certificate is not checked and the key is sent unencrypted',
+  protectionIsRemote:
+    'Your protection level was not saved, because VS Code would write it to the remote settings, which can only raise a level. Set "proxbox.protection" in your user settings instead.',
   notAList: 'Expected a list of connections',
   tooManyConnections:
     'At most {max} connections are supported, so {ignored} {ignored:entry|entries} at the end of the list will be ignored',

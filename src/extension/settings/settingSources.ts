@@ -27,6 +27,14 @@ export function localValue(setting: InspectedSetting, placement: WindowPlacement
   return hasRemoteValue(setting, placement) ? setting.globalLocalValue : setting.globalValue;
 }
 
+/** A setting's value without the remote settings, and its value with them. */
+export type OwnAndMerged = readonly [own: unknown, merged: unknown];
+
+/** Returns the values of a setting that remote settings may only tighten. */
+export function ownAndMerged(setting: InspectedSetting, placement: WindowPlacement): OwnAndMerged {
+  return [localValue(setting, placement), setting.globalValue];
+}
+
 /** Returns the value that is set for the machine that runs the extension. A remote machine cannot configure the local one. */
 export function sharedValue(setting: InspectedSetting, placement: WindowPlacement): unknown {
   return placement === 'remoteExtension' ? setting.globalValue : localValue(setting, placement);

@@ -4,6 +4,8 @@ import {
   type InspectedSetting,
   localValue,
   machineValue,
+  type OwnAndMerged,
+  ownAndMerged,
   sharedValue,
   type WindowPlacement,
 } from './settingSources.ts';
@@ -30,6 +32,11 @@ export function getUserSetting(key: string): unknown {
 /** Like {@link getUserSetting}, but without the remote settings, which a remote machine or a repository can supply. */
 export function getLocalSetting(key: string): unknown {
   return localValue(inspect(`${section}.${key}`), placement());
+}
+
+/** Returns the values of a setting that remote settings may only tighten. `strictestSetting.ts` chooses between them. */
+export function getOwnAndMerged(key: string): OwnAndMerged {
+  return ownAndMerged(inspect(`${section}.${key}`), placement());
 }
 
 /** Returns a setting of the built-in aggregators. All windows share those, so one window's remote machine cannot set it. */

@@ -6,7 +6,8 @@ import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { hostMessages } from '../../ui/host/hostMessages.ts';
 import { type QuorumSummary, summarizeQuorum } from '../../ui/quorum/quorumSummary.ts';
 import { StartupHold } from '../../ui/quorum/startupHold.ts';
-import { getUserSetting } from '../settings/userSettings.ts';
+import { isOnInEither } from '../settings/strictestSetting.ts';
+import { getOwnAndMerged } from '../settings/userSettings.ts';
 
 const backgrounds = {
   none: undefined,
@@ -57,7 +58,7 @@ export class QuorumStatusBarItem implements Disposable {
       summarizeQuorum(this.#model, systemClock.now()),
       systemClock.monotonicMs(),
     );
-    const enabled = getUserSetting('statusBar.enabled') !== false;
+    const enabled = isOnInEither(getOwnAndMerged('statusBar.enabled'), true);
     this.#dataLease.set(enabled);
     this.#isShown = summary.visible && enabled;
     if (!this.#isShown) {
