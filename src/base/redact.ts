@@ -1,5 +1,6 @@
 import {
   classifySecretSuffix,
+  errorReason,
   isSecretName,
   quotedValue,
   replaceValues,
@@ -45,10 +46,15 @@ const secretPatterns: readonly (readonly [RegExp, string])[] = [
 /** Patterns for the value after a name. Values that are already redacted are skipped. */
 const notRedacted = String.raw`(?!["']?\[redacted)`;
 const valueAfterEqualsPattern = new RegExp(`${notRedacted}(?:${quotedValue}|[^\\s&"',;]+)`, 'y');
+/** A password can have spaces, so it extends to the next setting or option. */
+const wordsAfterEqualsPattern = new RegExp(
+  String.raw`${notRedacted}(?:${quotedValue})|(?!\[redacted private)[^\s&"',;]+(?:[ \t]+(?!-|[\w.-]{1,100}=)[^\s&"',;]+){0,100}`,
+  'y',
+);
 const quotedValuePattern = new RegExp(`${notRedacted}(?:${quotedValue})`, 'y');
-/** The value after `name:`. For an SSH key, it also matches the key type that precedes the key. */
+/** The value after `name:`. A passphrase can have any character, so without quotes it is the rest of the line. */
 const valueAfterColonPattern = new RegExp(
-  `${notRedacted}(?:${quotedValue}|(?:(?:ssh|ecdsa|sk)-[\\w@.-]+\\s+)?[^\\s"',;]+)`,
+  String.raw`${notRedacted}(?:${quotedValue})|(?!${errorReason}|["']?\[redacted(?: private key|\]["']))[^\r\n]+`,
   'y',
 );
 /** The word after "token:" may be part of a sentence, so it is redacted only if it looks randomly generated. */
@@ -72,8 +78,11 @@ function redactOptionValues(text: string): string {
 }
 
 function valuePatternFor({ name, isQuoted, separator }: Setting): RegExp | null {
-  if (separator === '=') return isSecretName(name) ? valueAfterEqualsPattern : null;
   const certainty = classifySecretSuffix(name);
+  if (separator === '=') {
+    if (certainty === 'definite') return wordsAfterEqualsPattern;
+    return isSecretName(name) ? valueAfterEqualsPattern : null;
+  }
   if (certainty === null) return null;
   if (isQuoted) return quotedValuePattern;
   return certainty === 'definite' ? valueAfterColonPattern : randomTokenPattern;

@@ -5,24 +5,45 @@
 
 /** Terms that occur only in setting names. */
 const nameTerms =
-  'passw(?:or)?[dt]|passphrase|secret|api[-_]?key|private[-_]?key|ssh[-_]?(?:authorized[-_]?)?key';
+  'passw(?:or)?[dt]|passphrase|secret|api[-_]?key|private[-_]?key|ssh[-_]?(?:authorized[-_]?)?key|pre-?shared[-_ ]?key|recovery[-_ ]?(?:key|code|phrase)';
 /** Terms that also occur in sentences: "invalid token: expired". */
 const ambiguousTerms = 'token|credential';
 /** Header and cookie names, which are even more common in sentences. */
 const headerTerms = 'authorization|cookie|ticket';
 /** Terms that count only as a whole name or as its last part: `db_pw`, but not `passthrough`. */
-const shortTerms = 'pw|pwd|pass|otp';
+const shortTerms = 'pw|pwd|psk|pass|otp';
 
 const secretNamePattern = new RegExp(
   `${nameTerms}|${ambiguousTerms}|${headerTerms}|(?:^|[-_.])(?:${shortTerms})$`,
   'i',
 );
 const secretSettingPattern = new RegExp(`${nameTerms}|${ambiguousTerms}|(?:^|[-_.])(?:${shortTerms})$`, 'i');
-const definiteSecretSuffix = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd))s?$`, 'i');
+const definiteSecretSuffix = new RegExp(`(?:${nameTerms}|(?:^|[-_.])(?:pw|pwd|psk))s?$`, 'i');
 const possibleSecretSuffix = new RegExp(
   `(?:${ambiguousTerms}|${headerTerms}|(?:^|[-_.])(?:pass|otp))s?$`,
   'i',
 );
+
+/** Names that introduce a secret in a person's notes, but something else in a log: "Last login: …", "API key: revoked". */
+const noteNamePattern = /(?:^|[-_.])(?:logins?|pin)$| (?:key|code|phrase)s?$/i;
+
+/**
+ * How an error continues after a secret's name, as in "invalid token: expired" or Proxmox's "password: value must have
+ * a minimum length of 5". For use in a negative lookahead.
+ */
+export const errorReason = `(?:${[
+  String.raw`(?:expired|invalid|missing|revoked|required|unknown)(?=[.,;)]?[ \t]*(?:[\r\n]|$)| \()`,
+  'value (?:must|may|does not) ',
+  'property is (?:missing|not defined)',
+  'invalid format',
+  'type check ',
+  '[Pp]ermission denied',
+  '[Nn]o such ',
+  'not (?:found|set|valid)\\b',
+  'too (?:short|long)\\b',
+  '(?:unable|failed) to ',
+  'E[A-Z]{4,12}: ',
+].join('|')})`;
 
 /**
  * The minimum length of a secret that is redacted by value. A shorter one could be an ordinary word, and redacting
@@ -40,6 +61,11 @@ export function isSecretSetting(name: string): boolean {
   return secretSettingPattern.test(name);
 }
 
+/** Like {@link isSecretSetting}, with the further names that people use in notes. */
+export function isSecretInNotes(name: string): boolean {
+  return isSecretSetting(name) || noteNamePattern.test(name);
+}
+
 /** Returns how likely a name is to denote a secret, judging by its suffix, or `null` if it does not. */
 export function classifySecretSuffix(name: string): 'definite' | 'possible' | null {
   if (definiteSecretSuffix.test(name)) return 'definite';
@@ -54,11 +80,18 @@ export function truncateForSearch(text: string): string {
   return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength)}…`;
 }
 
+/** The first word of a name that has two. */
+const qualifier =
+  '(?:recovery|pre-?shared|api|access|secret|private|encryption|license|master|unlock|seed|pass) (?=key|code|phrase)';
+
 /**
  * A name and its separator, optionally with Markdown emphasis. It matches only at the start of a name, so a long name
  * is scanned once.
  */
-const setting = /(?<![\w.-])([\w.-]+)(?:(["'])|\*{1,2}|`)?\s*([:=])(?:\*{1,2}(?=[ \t]))?\s*/g;
+const setting = new RegExp(
+  String.raw`(?<![\w.-])((?:${qualifier})?[\w.-]+)(?:(["'])|\*{1,2}|\x60)?\s*([:=])(?:\*{1,2}(?=[ \t]))?\s*`,
+  'gi',
+);
 
 /** A name in a text and the separator before its value. */
 export interface Setting {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { sql } from 'kysely';
 import { testNotification } from '../../src/aggregator/alarms/notifications/testNotification.ts';
+import type { Store } from '../../src/aggregator/store/store.ts';
 import { alarmEvidenceSchema } from '../../src/contract/model/alarms/alarmEvidence.ts';
-import { alarmSeverities } from '../../src/contract/model/alarms/alarmSeverity.ts';
 import { evidenceLines } from '../../src/domain/alarms/evidence/evidenceText.ts';
 import { secret } from '../support/secretCommands.ts';
 import { describeOnEngines } from './support/engines.ts';
@@ -31,30 +32,101 @@ function evidenceWith(args: string, rest: string) {
 const old = evidenceWith(`-p${secret}`, `echo ${secret}`);
 const filtered = evidenceWith('[redacted]', '[redacted]');
 
-describeOnEngines('evidence that was stored with command lines', (stores) => {
-  it('is read without them from the history, and newer evidence is read unchanged', async () => {
-    const { alarms } = await stores.fresh();
-    await alarms.open(event.incident.alarm, 1_000);
-    const [{ row } = assert.fail()] = await alarms.listOpen();
-    const period = { sinceMs: undefined, untilMs: undefined, beforeRow: undefined };
-    for (const evidence of [old, filtered]) {
-      await alarms.saveEvidence(row, { basis: 'a', evidence });
-      const [read] = await alarms.page({ ...period, clusters: null, severities: alarmSeverities }, 1);
-      assert.deepEqual(read?.evidence?.evidence, filtered);
-    }
+const failure = (args: string) => `command 'zfs ${args}' failed: exit code 1`;
+
+describeOnEngines('the migration of stored logs', (stores) => {
+  /** Fills a store, and opens it again as one that has not had this migration. */
+  async function upgrade(fill: (store: Store) => Promise<void>): Promise<Store> {
+    const location = await stores.next();
+    const store = await stores.open(location);
+    await fill(store);
+    await sql`delete from kysely_migration where name = '045ScrubbedLogs'`.execute(store.db);
+    return stores.open(location);
+  }
+
+  for (const [title, evidence] of [
+    ['removes the command lines from evidence', old],
+    ['keeps evidence without command lines', filtered],
+  ] as const) {
+    it(`${title} in the history`, async () => {
+      const { db } = await upgrade(async ({ alarms }) => {
+        await alarms.open(event.incident.alarm, 1_000);
+        const [{ row } = assert.fail()] = await alarms.listOpen();
+        await alarms.saveEvidence(row, { basis: 'a', evidence });
+      });
+      const row = await db.selectFrom('alarm_occurrences').selectAll().executeTakeFirstOrThrow();
+      assert.deepEqual(JSON.parse(row.evidence_json ?? '').evidence, filtered);
+    });
+
+    it(`${title} in the outbox`, async () => {
+      const { db } = await upgrade(async ({ outbox }) => {
+        await outbox.claim('ops', 'a');
+        const entry = { seq: 1, messageId: null, event: { ...event, evidence: evidenceLines(evidence) } };
+        await outbox.save('ops', 'a', { incidents: new Map(), outbox: new Map([[1, entry]]), failure: null });
+      });
+      const row = await db.selectFrom('notification_outbox').selectAll().executeTakeFirstOrThrow();
+      assert.deepEqual(JSON.parse(row.entry_json).event.evidence, evidenceLines(filtered));
+    });
+  }
+
+  it('scrubs the result of every task, and keeps its reason', async () => {
+    const results = [
+      ['qmstart', failure(`-p${secret}`), failure('[redacted]')],
+      ['download', `cannot get https://a.example/${secret}`, 'cannot get https://a.example/[redacted]'],
+      ['vzdump', `hook: passphrase: [redacted] ${secret}`, 'hook: passphrase: [redacted]'],
+      ['vzdump', 'invalid token: expired', 'invalid token: expired'],
+    ] as const;
+    const tasks = Array.from({ length: 130 }, () => results).flat();
+    const { db } = await upgrade(async (store) => {
+      const rows = tasks.map(([type, status], seq) => ({
+        cluster: 'lab',
+        lane: `task:UPID:pve1:1:2:3:${type}::root@pam:`,
+        seq,
+        kind: 'task' as const,
+        at_ms: 1_000,
+        to_state: status,
+      }));
+      await store.db.insertInto('timeline_events').values(rows).execute();
+    });
+    const rows = await db.selectFrom('timeline_events').select('to_state').orderBy('seq').execute();
+    assert.deepEqual(
+      rows.map((row) => row.to_state),
+      tasks.map(([, , scrubbed]) => scrubbed),
+    );
   });
 
-  it('is read without them from the outbox, and a newer message is read unchanged', async () => {
-    const { outbox } = await stores.fresh();
-    await outbox.claim('ops', 'a');
-    const entries = [old, filtered].map(
-      (evidence, seq) =>
-        [seq, { seq, messageId: null, event: { ...event, evidence: evidenceLines(evidence) } }] as const,
-    );
-    await outbox.save('ops', 'a', { incidents: new Map(), outbox: new Map(entries), failure: null });
+  it('scrubs saved state, and leaves a damaged document as it is', async () => {
+    const stateWith = (args: string) => JSON.stringify({ failedTasks: [{ status: failure(args) }] });
+    const { db } = await upgrade(async (store) => {
+      const rows = [stateWith(secret), '{"a'].map((value_json, index) => ({
+        subject: String(index),
+        read_at_ms: 1,
+        value_json,
+      }));
+      await store.db.insertInto('backup_inventories').values(rows).execute();
+    });
+    const rows = await db.selectFrom('backup_inventories').select('value_json').orderBy('subject').execute();
     assert.deepEqual(
-      (await outbox.claim('ops', 'a'))?.outbox.map(({ event }) => event.evidence),
-      [evidenceLines(filtered), evidenceLines(filtered)],
+      rows.map((row) => row.value_json),
+      [stateWith('[redacted]'), '{"a'],
     );
+  });
+
+  it('keeps the journal valid, and lists its entries without command lines', async () => {
+    let before: unknown;
+    const { audit } = await upgrade(async (store) => {
+      const message = failure(`-p${secret}`);
+      await store.audit.event({
+        actor: 'mira',
+        action: 'start',
+        result: 'failed',
+        message,
+        outcome: { message },
+      });
+      before = await store.audit.verify();
+    });
+    assert.deepEqual(await audit.verify(), before);
+    const message = failure('[redacted]');
+    assert.partialDeepStrictEqual((await audit.list({})).entries, [{ message, outcome: { message } }]);
   });
 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { sql } from 'kysely';
 import { redactStoredTexts } from '../../../src/aggregator/store/schema/redactStoredTexts.ts';
+import { redactFreeText } from '../../../src/base/redactFreeText.ts';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
 import { fleetSnapshotSchema } from '../../../src/contract/model/fleet.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../support/netbox/netboxUnderTest.ts';
@@ -9,8 +10,8 @@ import { parseResponse } from '../../support/parseResponse.ts';
 import { enableWrites, type IntentService, startIntentService } from '../intentHarness.ts';
 
 const secret = 'hunter2x';
-const notes = `Database, password=${secret}\nroot password: ${secret}\nOwner: ops`;
-const comment = `token=${secret} for the balancer`;
+const notes = `Database, password=${secret}\nLogin: root / ${secret}\nOwner: ops`;
+const comment = `Balancer, token=correct ${secret}`;
 
 describe('secrets in texts from Proxmox', () => {
   let netbox: NetBoxUnderTest;
@@ -110,7 +111,7 @@ describe('secrets in texts from Proxmox', () => {
         ...body,
         comment,
       });
-      assert.ok(status < 300 && text.includes('for the balancer') && !text.includes(secret), text);
+      assert.ok(status < 300 && text.includes('Balancer') && !text.includes(secret), text);
     }
     const { db, redact } = service.opened[0]?.writeServices?.store ?? assert.fail();
     const assertNoSecret = async (): Promise<void> => {
@@ -150,8 +151,27 @@ describe('secrets in texts from Proxmox', () => {
     assert.equal(resource().comment, 'token=other123 for the balancer');
   });
 
+  it('leave no placeholder in a guest or an HA entry that has no secret', async () => {
+    const description = redactFreeText(notes);
+    assert.equal(await update({ vmid: 101, description }), 'failed');
+    const options = { nodes: [{ name: 'pve2' }], comment: redactFreeText(comment) };
+    for (const step of [
+      { verb: 'create_ha_group', name: 'copy', options },
+      { verb: 'add_to_ha', vmid: 150, options: { comment: options.comment } },
+    ])
+      assert.deepEqual(await operate(step), ['failed', 'text_redacted']);
+    const create = async (text: string) => {
+      const payload = { vmid: 777, node: 'pve1', name: 'copy', description: text };
+      const diffs = [{ op: 'create', kind: 'qemu', payload }];
+      const reply = await service.request('mira', 'POST', '/intent/plan', { cluster: 'lab', diffs });
+      assert.equal(reply.status, 200, reply.text);
+      return reply.text.includes('text_redacted');
+    };
+    assert.deepEqual([await create(description), await create(notes)], [true, false]);
+  });
+
   it('survive when notes come back from an intent document or from NetBox', async () => {
-    const shown = notes.replaceAll(secret, '[redacted]');
+    const shown = redactFreeText(notes);
     assert.equal(await update({ description: shown.replace('ops', 'dev') }), 'succeeded');
     assert.equal(await update({ notes_title: shown.split('\n')[0] }), 'skipped');
     assert.equal(await update({ notes_title: 'Old database, password=[redacted]' }), 'failed');

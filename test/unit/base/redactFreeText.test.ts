@@ -26,6 +26,16 @@ describe('redacting text from Proxmox', () => {
     'Password:\nhunter2',
     '| root password | hunter2 |',
     'token: hunter',
+    'password: correct hunter2, battery "hunter2"',
+    'password: [redacted] hunter2',
+    'password: no hunter2',
+    'token = correct hunter2',
+    'PSK: correct hunter2',
+    'Recovery key: 1234 hunter2',
+    'API key: correct hunter2',
+    'Login: root / hunter2',
+    'Password for root: correct hunter2',
+    '| Recovery key | 1234 hunter2 |',
     'password=abc;hunter2',
     'https://admin:hunter2@example.net/',
     'root:$6$salt$hunter2hunter2',
@@ -45,6 +55,10 @@ describe('redacting text from Proxmox', () => {
       'tool --password-file /etc/pw --passthrough on',
       'tool --password --verbose',
       '| Owner | ops |',
+      'invalid token: expired',
+      'PasswordAuthentication: no',
+      'Login: https://wiki.example/',
+      'Primary key: id, and the error code: 5',
     ])
       assert.equal(redactFreeText(text), text);
   });
@@ -70,8 +84,22 @@ describe('restoring a redacted text', () => {
     assert.equal(restoreRedacted('pw=[redacted]', 'pw=first\npw=second'), null);
   });
 
-  it('accepts a text that replaces or removes the secret, or that has none to overwrite', () => {
+  it('accepts a text that replaces or removes the secret', () => {
     for (const sent of ['password: other', '']) assert.equal(restoreRedacted(sent, stored), sent);
-    assert.equal(restoreRedacted('see [redacted]', 'Wiki'), 'see [redacted]');
+  });
+
+  it('rejects a placeholder in a text that has no secret to restore', () => {
+    for (const other of ['Wiki', null]) assert.equal(restoreRedacted(shown, other), null);
+  });
+
+  it('keeps a placeholder that Proxmox already has', () => {
+    assert.equal(restoreRedacted('see [redacted]\nNew', 'see [redacted]'), 'see [redacted]\nNew');
+  });
+
+  it('tells lines that look alike apart by their place, unless they have moved', () => {
+    const two = 'web\npw: first one\ndb\npw: second one';
+    const edit = (text: string) => text.replace('db', 'New\ndatabase');
+    assert.equal(restoreRedacted(edit(redactFreeText(two)), two), edit(two));
+    assert.equal(restoreRedacted('db\npw: [redacted]\nweb\npw: [redacted]', two), null);
   });
 });

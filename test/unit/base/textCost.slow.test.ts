@@ -37,6 +37,13 @@ const pieces = [
   `-pw '"`,
   '|a b ',
   '[redacted],',
+  'password=a ',
+  'pw: expired ',
+  'pw: expired (',
+  'login: http://',
+  'recovery key ',
+  'password (',
+  'password for a:',
 ];
 
 describe('the time to process untrusted text', () => {

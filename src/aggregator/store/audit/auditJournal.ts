@@ -15,7 +15,7 @@ import type { AuditPhase, AuditRow, StoreSchema } from '../database/schema.ts';
 import { auditJournalMessages } from './auditJournalMessages.ts';
 import { AuditUnavailableError } from './auditUnavailableError.ts';
 import { genesisHash, hashRow } from './hashChain.ts';
-import { scrub, scrubText } from './scrub.ts';
+import { scrub, scrubText, withoutStoredCommands } from './scrub.ts';
 import { StoreChangeRejectedError } from './storeChangeRejectedError.ts';
 
 /** The append-only, hash-chained audit log. */
@@ -189,9 +189,9 @@ export class AuditJournal {
         return {
           ...pick(row, 'seq', 'entry_id', 'actor', 'key_id', 'action', 'target', 'cluster', 'hash'),
           details,
-          outcome,
+          outcome: withoutStoredCommands(outcome),
           result: (row.result ?? row.end_result ?? 'open') as AuditEntry['result'],
-          message: row.message ?? row.end_message,
+          message: withoutStoredCommands(row.message ?? row.end_message),
           at: row.at_ms / 1000,
           completed_at: seconds(isEvent ? row.at_ms : row.end_at_ms),
         };

@@ -3,6 +3,7 @@ import { MultiStringReplacer } from '../../../base/multiStringReplacer.ts';
 import { redactText } from '../../../base/redact.ts';
 import { redactFreeText } from '../../../base/redactFreeText.ts';
 import { isSecretName, minSecretLength, truncateForSearch } from '../../../base/secretNames.ts';
+import { withoutCommandLines } from '../../../base/withoutCommandLines.ts';
 import { maskSecretAssignments, maskSecretPatterns, secretMask } from './secretText.ts';
 
 /** Removes secrets from data before it is stored. */
@@ -46,9 +47,16 @@ export function scrubText(text: string, knownSecrets: readonly string[] = []): s
   return scrub(text, knownSecrets);
 }
 
-/** Removes secrets from a comment. Unlike {@link scrubText}, it keeps the words that follow a secret. */
+/** Removes secrets from a comment that a person wrote. */
 export function scrubComment(text: string, knownSecrets: readonly string[]): string {
   return maskSecretPatterns(redactFreeText(maskerForKnownSecrets(knownSecrets).replace(text, secretMask)));
+}
+
+/** Removes command lines from a result in the journal. Rows up to 0.8.0 have them, and no migration may change a row. */
+export function withoutStoredCommands<T>(value: T): T {
+  return JSON.parse(JSON.stringify(value ?? null), (_name, inner: unknown) =>
+    typeof inner === 'string' ? withoutCommandLines(inner) : inner,
+  ) as T;
 }
 
 function maskerForKnownSecrets(knownSecrets: readonly string[]): MultiStringReplacer {
@@ -107,11 +115,15 @@ function clean(value: unknown, maskers: readonly MultiStringReplacer[]): unknown
             ? fingerprintOf(child)
             : isSecretField(name, child)
               ? secretMask
-              : clean(child, maskers),
+              : clean(withoutNoteSecrets(name, child), maskers),
       ]),
     );
   }
   return value;
+}
+
+function withoutNoteSecrets(name: string, value: unknown): unknown {
+  return typeof value === 'string' && /^(?:description|comment)$/.test(name) ? redactFreeText(value) : value;
 }
 
 /** Booleans and empty values only show whether a secret is set. */

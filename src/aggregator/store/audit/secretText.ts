@@ -1,4 +1,4 @@
-import { isSecretSetting, quotedValue, replaceValues } from '../../../base/secretNames.ts';
+import { errorReason, isSecretSetting, quotedValue, replaceValues } from '../../../base/secretNames.ts';
 
 /** Finds and masks secrets in free text. */
 
@@ -16,7 +16,7 @@ function isSecret(name: string): boolean {
 const yamlKeyPattern = /^(\s*(?:-\s+)*)["']?([\w.-]+)["']?\s*:(?:\s|$)/;
 
 /** An unquoted value extends to the end of the line or the next property, because passphrases can contain spaces. */
-const valuePattern = new RegExp(`(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y');
+const valuePattern = new RegExp(`(?!${errorReason})(?:${quotedValue}|[^\\s,;&}\\]][^,;&}\\]\\r\\n]*)`, 'y');
 
 /** Parts of a PEM delimiter, plain or URL-encoded. */
 const dashes = '(?:-|%2D){5}';

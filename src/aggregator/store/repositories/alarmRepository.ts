@@ -7,7 +7,6 @@ import { alarmEvidenceSchema } from '../../../contract/model/alarms/alarmEvidenc
 import { type FleetAlarm, fleetAlarmSchema } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { AlarmOccurrencesTable, StoreSchema } from '../database/schema.ts';
 import type { AlarmOccurrence, AlarmStore } from '../records/alarmStore.ts';
-import { filterStoredEvidence } from '../records/storedLogLines.ts';
 
 /** Stores the alarm history and the state of the alarm rules. */
 
@@ -20,7 +19,7 @@ const maxClockSkewMs = 5 * 60_000;
 
 const storedEvidenceSchema = z.object({
   basis: z.string(),
-  evidence: alarmEvidenceSchema.transform(filterStoredEvidence),
+  evidence: alarmEvidenceSchema,
 });
 
 /** An id contains names, which may be longer than an index allows. */

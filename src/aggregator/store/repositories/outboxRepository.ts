@@ -21,7 +21,6 @@ import {
   type OutboxStore,
   soleLeaseMs,
 } from '../records/outboxStore.ts';
-import { filterStoredMessage } from '../records/storedLogLines.ts';
 import { isLeaseExpired } from './leaseExpiry.ts';
 
 type Database = Kysely<StoreSchema>;
@@ -269,9 +268,7 @@ async function readRecords(
     .execute();
   return {
     incidents: incidents.flatMap((row) => incidentSchema.safeParse(parseJson(row.incident_json)).data ?? []),
-    outbox: outbox
-      .flatMap((row) => outboxEntrySchema.safeParse(parseJson(row.entry_json)).data ?? [])
-      .map(filterStoredMessage),
+    outbox: outbox.flatMap((row) => outboxEntrySchema.safeParse(parseJson(row.entry_json)).data ?? []),
   };
 }
 

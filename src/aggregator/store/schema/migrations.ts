@@ -48,6 +48,7 @@ import { recoveryTable } from './migrations/041Recoveries.ts';
 import { alarmEvidence } from './migrations/042AlarmEvidence.ts';
 import { changeTriggers } from './migrations/043ChangeTriggers.ts';
 import { twoPeople } from './migrations/044TwoPeople.ts';
+import { scrubbedLogs } from './migrations/045ScrubbedLogs.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect, hadStrictApprovals = false): Record<string, Migration> {
@@ -96,6 +97,7 @@ function createMigrations(dialect: Dialect, hadStrictApprovals = false): Record<
     '042AlarmEvidence': { up: alarmEvidence },
     '043ChangeTriggers': { up: (db) => changeTriggers(db, dialect) },
     '044TwoPeople': { up: (db) => twoPeople(db, hadStrictApprovals) },
+    '045ScrubbedLogs': { up: scrubbedLogs },
   };
 }
 

@@ -1,4 +1,4 @@
-import { redactFreeText } from '../../../../base/redactFreeText.ts';
+import { redactFreeText, redactSettings } from '../../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import { type IntentActor, permissionFor } from '../../facts/intentActor.ts';
 import { type CheckResult, warning } from '../findings/checkResult.ts';
@@ -16,7 +16,7 @@ export function withoutHiddenValues(diff: ParsedDiff, actor: IntentActor): Visib
   const permission = permissionFor('update', diff.kind);
   const field = 'cloud_init.ssh_keys';
   if (payload.description !== undefined) payload.description = redactFreeText(payload.description);
-  if (payload.entrypoint !== undefined) payload.entrypoint = redactFreeText(payload.entrypoint);
+  if (payload.entrypoint !== undefined) payload.entrypoint = redactSettings(payload.entrypoint);
   if (payload.expect !== undefined && !actor.has(permission))
     payload.expect = { ...payload.expect, ssh_keys: undefined };
   const namesKeys = payload.cloud_init?.ssh_keys !== undefined || payload.reset?.includes(field) === true;

@@ -19,7 +19,7 @@ import {
   isClone,
   isSettingKey,
 } from '../settings/guestParams.ts';
-import { desiredName } from '../settings/optionChanges.ts';
+import { desiredName, redactedOptions, toRedactedFinding } from '../settings/optionChanges.ts';
 import { blockedChange, type PreparedChange } from '../settings/preparedChange.ts';
 import { bridgeFindings } from './bridgeFindings.ts';
 import type { PlanBudgets } from './budgets.ts';
@@ -159,7 +159,11 @@ export function predictNewGuest(
     Object.entries(params).flatMap(([key, value]) => (isSettingKey(kind, key) ? [[key, String(value)]] : [])),
   );
   if (kind === 'lxc') config.rootfs ??= `${payload.storage ?? 'local'}:${defaultRootGib}`;
-  const findings = [...duplicateDeviceFindings(kind, params), ...newHardwareFindings(diff, params, isArm)];
+  const findings = [
+    ...duplicateDeviceFindings(kind, params),
+    ...newHardwareFindings(diff, params, isArm),
+    ...redactedOptions(diff, {}).map(toRedactedFinding),
+  ];
   return { params, config, findings };
 }
 

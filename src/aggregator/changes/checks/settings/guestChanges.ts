@@ -1,6 +1,6 @@
 import { isDiskKey, isNicKey } from '../../../../base/deviceKeys.ts';
 import { redactText } from '../../../../base/redact.ts';
-import { redactedTextRejection, redactFreeText, restoreRedacted } from '../../../../base/redactFreeText.ts';
+import { redactFreeText } from '../../../../base/redactFreeText.ts';
 import { mapEncodedSmbios } from '../../../../base/smbios.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { GuestKind } from '../../../../contract/intent/guestPayload.ts';
@@ -19,7 +19,7 @@ import { duplicateDeviceFindings } from './duplicateDevices.ts';
 import { changeableOptions, planDiskChange, withMedium } from './existingDisk.ts';
 import { desiredDisks, desiredNics, newNicValue } from './guestParams.ts';
 import { mergeDisk, mergeNic } from './mergeDevice.ts';
-import { changedOptions, optionParams } from './optionChanges.ts';
+import { changedOptions, optionParams, redactedOptions, toRedactedFinding } from './optionChanges.ts';
 import type { GuestSize } from './preparedChange.ts';
 
 /** Computes the difference between the desired and the actual configuration of a guest. */
@@ -44,7 +44,7 @@ export function guestChanges(
   diff: Pick<ParsedDiff, 'kind' | 'payload'>,
   live: GuestConfigValues,
 ): GuestChanges {
-  const { kind, payload } = diff;
+  const { kind } = diff;
   const options = [...changedOptions(diff, live)];
   const devices = deviceChanges(diff, live);
   const values = {
@@ -58,6 +58,7 @@ export function guestChanges(
   const params: Record<string, string | number> = {};
   const cleared: string[] = [];
   const config = { ...live };
+  const redacted = redactedOptions(diff, live);
   for (const [key, value] of Object.entries(values)) {
     const sizeGib = devices.resized.get(key);
     const after = sizeGib === undefined ? String(value) : mergeDisk(key, String(value), `size=${sizeGib}G`);
@@ -65,12 +66,14 @@ export function guestChanges(
     changes.push({ key, before: displayValue(key, live[key] ?? null), after: displayValue(key, after) });
     config[key] = after;
     if (value === '') cleared.push(key);
-    else if (value !== live[key]) params[key] = value;
+    else if (value !== live[key] && !redacted.some((option) => option.key === key)) params[key] = value;
   }
   for (const key of cleared) delete config[key];
-  const findings = [...devices.findings, ...duplicateDeviceFindings(kind, config)];
-  if (payload.description !== undefined && restoreRedacted(payload.description, live.description) === null)
-    findings.push({ ...redactedTextRejection, verdict: 'blocked', field: 'description' });
+  const findings = [
+    ...devices.findings,
+    ...duplicateDeviceFindings(kind, config),
+    ...redacted.map(toRedactedFinding),
+  ];
   for (const [option] of options.filter(([{ applies }]) => applies === 'creation')) {
     const { field } = option;
     const suggestion = String(optionValue(option, live));

@@ -1,4 +1,4 @@
-import { restoreRedacted } from '../../../../base/redactFreeText.ts';
+import { isRedacted, redactedTextRejection, restoreRedacted } from '../../../../base/redactFreeText.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { GuestKind, GuestPayload } from '../../../../contract/intent/guestPayload.ts';
 import {
@@ -16,6 +16,7 @@ import {
 } from '../../../../contract/intent/options/guestOptions.ts';
 import { codecs, type OptionValue } from '../../../../contract/intent/options/optionCodecs.ts';
 import { preservePendingTag } from '../../execution/guestCalls/tags.ts';
+import type { CheckResult } from '../findings/checkResult.ts';
 import { ipConfigOf, mergeCloudInit, snippetsOf } from './cloudInit.ts';
 
 /** Compares the options of an entry with a configuration, by the option table. */
@@ -91,7 +92,7 @@ function desiredText(entry: Entry, option: GuestOption, config: GuestConfigValue
   const text = value === undefined ? resetText : option.codec.encode(value);
   switch (option.key) {
     case 'description':
-      return restoreRedacted(text, config.description);
+      return restoreRedacted(text, config.description) ?? text;
     case 'tags':
       return preservePendingTag(config.tags ?? '', text);
     case 'machine':
@@ -119,6 +120,22 @@ export function changedOptions(entry: Entry, config: GuestConfigValues): Map<Gue
     if (text !== null && !haveSameEffect(option, optionText(option, config), text)) changed.set(option, text);
   }
   return changed;
+}
+
+/** Returns the options whose new text has a placeholder in place of a secret. They must not be sent. */
+export function redactedOptions(entry: Entry, config: GuestConfigValues): GuestOption[] {
+  return guestOptions[entry.kind].filter((option) => {
+    const value = listedValue(entry, option);
+    const text = value === undefined ? '' : option.codec.encode(value);
+    return option.key === 'description'
+      ? restoreRedacted(text, config.description) === null
+      : isRedacted(text) && text !== optionText(option, config);
+  });
+}
+
+/** Returns the refusal of one of the {@link redactedOptions}. */
+export function toRedactedFinding({ field }: GuestOption): CheckResult {
+  return { ...redactedTextRejection, verdict: 'blocked', field };
 }
 
 /** Returns the new values of the keys that hold these options. An empty value removes the key. */

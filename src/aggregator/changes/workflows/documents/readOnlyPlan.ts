@@ -1,4 +1,5 @@
 import { forEachBounded } from '../../../../base/forEachBounded.ts';
+import { isRedacted, redactedTextRejection } from '../../../../base/redactFreeText.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { IntentDiff, ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { PlanReply } from '../../../../contract/intent/plan.ts';
@@ -134,13 +135,15 @@ async function compareEntry(
     result.isNoOp &&
     problems.length === 0 &&
     !unapplied.some(({ code }) => code === reasonCodes.driftRemains);
+  // The placeholders that hide a document's own secrets from this comparison are no fault of the document.
+  const hasPlaceholder = isRedacted(JSON.stringify(requested.payload));
   const verdict = toVerdict(diff, {
     ...result,
     isNoOp,
     uncompared,
     findings: [
       ...problems,
-      ...result.findings,
+      ...result.findings.filter(({ code }) => hasPlaceholder || code !== redactedTextRejection.code),
       ...harmfulValueFindings({ kind: diff.kind, changes: [...result.changes] }),
       ...unapplied,
       ...notes,

@@ -1,3 +1,4 @@
+import { isRedacted } from '../../../../base/redactFreeText.ts';
 import type { DocumentRule } from '../../../../contract/intent/haEntries.ts';
 import { haComment } from '../../../../contract/operate/haSchemas.ts';
 
@@ -9,7 +10,7 @@ const marker = '(disabled during a Proxbox apply)';
 /** Returns a rule as disabled. It is not marked if its comment is too long, or has a secret that an edit would overwrite. */
 export function suspendRule(rule: DocumentRule): DocumentRule {
   const comment = `${rule.comment ?? ''} ${marker}`.trim();
-  const canMark = haComment.safeParse(comment).success && !comment.includes('[redacted');
+  const canMark = haComment.safeParse(comment).success && !isRedacted(comment);
   return { ...rule, disabled: true, ...(canMark && { comment }) };
 }
 

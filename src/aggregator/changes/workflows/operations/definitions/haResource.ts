@@ -91,7 +91,7 @@ function settingsParams({ max_restart, max_relocate, group, failback, comment }:
   };
 }
 
-export const addToHa: Operation<HaResourceSubject, OperationOptions<'add_to_ha'>> = {
+export const addToHa: Operation<HaResourceSubject, OperationOptions<'add_to_ha'>> = withPreservedSecrets({
   ...resourceOperation,
   successMessage: () => haStepMessages.added(),
   noOpMessage: () => haStepMessages.alreadyManaged(),
@@ -114,7 +114,7 @@ export const addToHa: Operation<HaResourceSubject, OperationOptions<'add_to_ha'>
       params: { sid, state: state ?? (isRunning ? 'started' : 'stopped'), ...settingsParams(settings) },
     };
   },
-};
+});
 
 export const removeFromHa: Operation<HaResourceSubject, OperationOptions<'remove_from_ha'>> = {
   ...resourceOperation,

@@ -141,5 +141,13 @@ const rules: SectionOperations<PveHaRule, HaRuleOptions> = sectionOperations({
   deletionBlocker: () => null,
 });
 
-export const groupOperations: typeof groups = { ...groups, change: withPreservedSecrets(groups.change) };
-export const ruleOperations: typeof rules = { ...rules, change: withPreservedSecrets(rules.change) };
+export const groupOperations: typeof groups = {
+  ...groups,
+  create: withPreservedSecrets(groups.create),
+  change: withPreservedSecrets(groups.change),
+};
+export const ruleOperations: typeof rules = {
+  ...rules,
+  create: withPreservedSecrets(rules.create),
+  change: withPreservedSecrets(rules.change),
+};

@@ -5,9 +5,8 @@ import type { Subject } from '../subject.ts';
 type WithComment = Subject & { readonly entry: { readonly comment: string | null } | null };
 
 /**
- * Wraps an operation that changes an HA comment. Clients see comments redacted and send them back with their edits,
- * so the operation gets the comment with its secrets restored. It is blocked if a placeholder would overwrite a
- * secret.
+ * Wraps an operation that sets an HA comment. Clients see comments redacted and send them back with their edits,
+ * so the operation gets the comment with its secrets restored. It is blocked if a placeholder would remain.
  */
 export function withPreservedSecrets<
   Target extends WithComment,
