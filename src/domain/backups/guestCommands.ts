@@ -34,9 +34,12 @@ export function configFileWord({ kind, vmid }: CommandGuest, node: string | null
   return shellWord(`/etc/pve/nodes/${node}/${kind === 'lxc' ? 'lxc' : 'qemu-server'}/${vmid}.conf`);
 }
 
+/** Removes Start at boot from the files that follow it. The sections of snapshots stay as they are. */
+export const bootOffScript = String.raw`sed -i '1,/^\[/{/^onboot:/d}'`;
+
 /** Returns the command that turns off Start at boot for guests of an offline node, which the API cannot reach. */
 export function bootOffCommand(guests: readonly CommandGuest[], node: string | null): string {
-  return `sed -i '/^onboot:/d' ${guests.map((guest) => configFileWord(guest, node)).join(' ')}`;
+  return `${bootOffScript} ${guests.map((guest) => configFileWord(guest, node)).join(' ')}`;
 }
 
 /**

@@ -3,6 +3,8 @@ import { errorAdviceMessages as messages } from './errorAdviceMessages.ts';
 /** Matches the error of a backup that would exceed the storage's limit. */
 export const backupLimitPattern = /There is a max backup limit/;
 
+const diskLockPattern = /Failed to get (?:shared )?"(?:write|resize)" lock/;
+
 /** The first match applies. Every repetition has a limit or an anchor, which keeps the search linear. */
 const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
   // Packages and certificates
@@ -87,7 +89,7 @@ const knownErrors: readonly (readonly [RegExp, keyof typeof messages])[] = [
     /no PCI device found|hardware probably changed|device mapping not found|Device \/dev\/\S{1,200} does not exist|No such file or directory - Failed to mount "\/dev\//,
     'deviceMissing',
   ],
-  [/Failed to get "write" lock/, 'imageInUse'],
+  [diskLockPattern, 'imageInUse'],
   [/bridge '[^']{1,40}' does not exist/, 'bridge'],
   [/no physical interface on bridge/, 'bridgeVlan'],
   [/Failed to create (?:the network|network device)/, 'containerNetwork'],
@@ -133,6 +135,11 @@ function classify(error: string | null | undefined): keyof typeof messages | und
 export function adviceForError(error: string | null | undefined): string | null {
   const known = classify(error);
   return known === undefined ? null : messages[known]();
+}
+
+/** Returns whether an error quotes QEMU's refusal to open a disk that another process has open. */
+export function isDiskLockError(error: string | null | undefined): boolean {
+  return diskLockPattern.test(error ?? '');
 }
 
 /** Returns whether repeating a task is known to cause this error again. */

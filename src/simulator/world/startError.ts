@@ -34,9 +34,15 @@ export function startError(cluster: SimCluster, guest: SimGuest, node: string): 
     key === 'hookscript' && missingSnippet(cluster, node, value) !== undefined
       ? `hookscript error for ${guest.vmid} on pre-start: script '${value}' does not exist `
       : null;
+  const locks: Check = (key, value) =>
+    isDiskKey('qemu', key) && cluster.volumes.find(node, value.split(',')[0] ?? '')?.isLocked
+      ? `kvm: -device scsi-hd,id=${key}: Failed to get "write" lock`
+      : null;
   // Only a VM's hookscript runs before its bridges and volumes are needed.
   const checks =
-    guest.type === 'lxc' ? [bridges, disks, hookscript, mounts] : [snippets, hookscript, disks, bridges];
+    guest.type === 'lxc'
+      ? [bridges, disks, hookscript, mounts]
+      : [snippets, hookscript, disks, bridges, locks];
   for (const check of checks)
     for (const [key, value] of config) {
       const error = check(key, value);

@@ -35,6 +35,8 @@ export interface Volume {
   readonly vmid: number | null;
   /** Seconds since the epoch. */
   readonly ctime: number;
+  /** Whether QEMU on another host has it open. */
+  readonly isLocked?: boolean;
   /** Base volume of a linked clone. */
   readonly parent: string | null;
   sizeBytes: number;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { moveBlockMessages } from '../../../src/aggregator/changes/workflows/recovery/sharedDiskMessages.ts';
+import { delay } from '../../../src/base/clock.ts';
 import type { RecoveryPlan, RecoveryProgress } from '../../../src/contract/operate/recovery.ts';
 import { nodeAlarmMessages } from '../../../src/domain/alarms/rules/nodeAlarmMessages.ts';
 import { moveConfiguration } from '../../../src/simulator/world/disasters.ts';
@@ -228,6 +229,94 @@ describe('recovering guests with their shared disks', function () {
       [[105, 'recovered']],
       'its copy runs',
     );
+  });
+
+  it('keeps the original of a restored guest off with the same block', async () => {
+    await open(freezeLastNode, () => {
+      site.guest(105).config.set('onboot', '1');
+      site.guest(105).onboot = true;
+    });
+    const [backup] = guestOf(await planFor(site, { ...moveGuests, use_shared_disks: false }), 105).backups;
+    const choices = { ...moveGuests, guests: [{ vmid: 105, backup: backup?.volume }] };
+    const codes = async (changes = {}, isDrill = false) =>
+      codesOf(await planFor(site, { ...choices, ...changes }, isDrill), 105).filter((code) =>
+        code.startsWith('original_'),
+      );
+    assert.deepEqual(
+      [await codes(), await codes({ only: [105] }), await codes({}, true)],
+      [['original_kept_off'], ['original_starts_at_boot'], []],
+    );
+    const started = await begin(choices);
+    pasteBlock(started);
+    assert.equal((await finishRecovery(site, started)).state, 'succeeded');
+    await perform(site, [powerOn(2), wait(4 * minuteMs)]);
+    assert.equal(isRunning(105), false);
+  });
+
+  /** The lost node also has VM 108 and CT 111, which is first in the start order. */
+  describe('of a node that may still run', () => {
+    const choices = { ...moveGuests, only: [105, 111] };
+    beforeEach(() =>
+      open([powerOff(2), wait(4 * minuteMs)], setGuest(111, { startup: 'order=1' }), { guests: 12 }),
+    );
+    function changeDisks(vmid: number, changes: { ctime?: number; isLocked?: boolean }): void {
+      const { volumes } = site.actualState;
+      for (const volume of [...volumes.all])
+        if (volume.vmid === vmid && volume.backup === undefined) volumes.put({ ...volume, ...changes });
+    }
+    const write = (vmid: number, skewMs = 0) =>
+      changeDisks(vmid, { ctime: Math.floor((site.clock.now() + skewMs) / 1000) });
+    const blockers = async (changes = {}) =>
+      (await planFor(site, { ...choices, ...changes })).blockers.map(({ code }) => code);
+
+    it('refuses while any of its disks is being written, until a minute after the last write', async () => {
+      let isWriting = true;
+      const writer = (async () => {
+        for (; isWriting; await delay(site.clock, 3_000)) write(111);
+      })();
+      assert.deepEqual(await blockers({ only: [105] }), ['disk_in_use']);
+      isWriting = false;
+      await site.waitFor(writer);
+      assert.deepEqual(await blockers(), ['disk_in_use']);
+      await site.run(70_000);
+      assert.deepEqual(await blockers(), []);
+    });
+
+    it("refuses a write between the plan and its confirmation, although the storage's clock is behind", async () => {
+      write(105, -60 * minuteMs);
+      const plan = await planFor(site, choices);
+      assert.deepEqual(plan.blockers, []);
+      write(105, -59 * minuteMs);
+      await assert.rejects(startPlan(site, plan), /disk_in_use/);
+    });
+
+    it("asks only for the phrase if the disks are idle, although the storage's clock is ahead", async () => {
+      write(105);
+      write(111, 60 * minuteMs);
+      const plan = await planFor(site, choices);
+      assert.deepEqual([plan.blockers, plan.confirmation?.phrase], [[], `${lostNode} is off`]);
+    });
+
+    for (const [title, stage, expected] of [
+      [
+        'starts no container if the disk of a VM is locked',
+        () => changeDisks(105, { isLocked: true }),
+        [false, false],
+      ],
+      [
+        'starts the container if the VM fails for another reason',
+        () => site.guest(105).config.set('ide2', 'local:iso/gone.iso,media=cdrom'),
+        [false, true],
+      ],
+      ['starts both if the disk is free', () => undefined, [true, true]],
+    ] as const)
+      it(title, async () => {
+        const started = await begin(choices);
+        pasteBlock(started);
+        stage();
+        await finishRecovery(site, started);
+        assert.deepEqual([isRunning(105), isRunning(111)], expected);
+      });
   });
 
   it('pauses while the block is not pasted, and continues when it is resumed', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { guestRecoveryMessages } from '../../../src/aggregator/changes/workflows/recovery/guestRecoveryMessages.ts';
 import type { Attention } from '../../../src/contract/alarms/attentionRoutes.ts';
 import type { Originals, RecoveryPlan } from '../../../src/contract/operate/recovery.ts';
+import { bootOffCommand } from '../../../src/domain/backups/guestCommands.ts';
 import { countGuestStates } from '../../../src/domain/effective/effectiveState.ts';
 import { pveApi } from '../../../src/pve/api/pveApi.ts';
 import { backupServer, local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
@@ -86,7 +87,7 @@ describe('what a recovery leaves behind', function () {
 
     it('has the command that keeps it off as its remedy if its node fails again', async () => {
       await setPower(site, false, ['sim-n02'], 120_000);
-      assert.deepEqual(remedies(), ["sed -i '/^onboot:/d' /etc/pve/nodes/sim-n02/qemu-server/101.conf"]);
+      assert.deepEqual(remedies(), [bootOffCommand([{ kind: 'qemu', vmid: 101 }], 'sim-n02')]);
     });
   });
 
@@ -119,6 +120,18 @@ describe('what a recovery leaves behind', function () {
       site.actualState.isFirewallEnabled = true;
       assert.equal(countWith(await planFor(site, inPlace), 'firewall_off'), 0);
     });
+
+  it('leaves a guest off while its firewall is off, unless the choices start it', async () => {
+    await open({}, () => Object.assign(site.actualState, { isFirewallEnabled: true }));
+    await loseHost();
+    const areRunning = () => [100, 101].map((vmid) => site.guest(vmid).startedAtMs !== null);
+    const run = await recover(site, { ...inPlace, guests: [{ vmid: 101, start: true }] });
+    assert.deepEqual([...areRunning(), site.guest(100).onboot], [false, true, false]);
+    assert.match(run.guests.find(({ vmid }) => vmid === 100)?.messages.join() ?? '', /cluster\.fw/);
+    site.actualState.isFirewallEnabled = true;
+    await recover(site, inPlace);
+    assert.deepEqual(areRunning(), [true, true]);
+  });
 
   it('warns of the firewall from backups alone, and with the command for surviving disks', async () => {
     await open({ guests: 1, storage: 'nas' }, () => reinstall(site.actualState));

@@ -35,7 +35,7 @@ export class RootShell {
           `/nodes/${node}/storage/${volid.split(':')[0]}/content/${encodeURIComponent(volid)}`,
         ),
       'pvesh delete': ([path = '']) => api[sendDestroy](path),
-      'sed -i /^onboot:/d': (files) => this.#removeOnboot(files),
+      'sed -i 1,/^\\[/{/^onboot:/d}': (files) => this.#removeOnboot(files),
       'systemctl reset-failed': () => undefined,
     };
   }

@@ -100,7 +100,7 @@ export function paste(commands: readonly string[], cluster: StandInCluster): Pas
   }
 }
 
-/** Pastes a block on a simulated cluster, and applies its moves. */
+/** Pastes a block on a simulated cluster, and applies its changes. */
 export function pasteOn({ actualState: world, clock }: Site, commands: readonly string[]): PasteResult {
   const nodes = [...world.nodes.values()];
   const result = paste(commands, {
@@ -121,10 +121,15 @@ export function pasteOn({ actualState: world, clock }: Site, commands: readonly 
     ),
     responding: nodes.flatMap(({ power, ip }) => (power === 'on' ? ip : [])),
   });
-  for (const file of Object.keys(result.configs)) {
+  for (const [file, text] of Object.entries(result.configs)) {
     const [node = '', , name = ''] = file.split('/');
     const vmid = Number.parseInt(name, 10);
     if (world.store.guestNodes.get(vmid) !== node) moveConfiguration(world, vmid, node);
+    const guest = world.guests.get(vmid);
+    if (guest?.config.has('onboot') && !/^onboot:/m.test(text)) {
+      guest.config.delete('onboot');
+      guest.onboot = false;
+    }
   }
   return result;
 }

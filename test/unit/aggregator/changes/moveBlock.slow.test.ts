@@ -29,7 +29,9 @@ const block: MoveBlock = {
     { kind: 'qemu', vmid: 100, target: 'pve2', mark: 'BC:24:11:00:00:01', storages: ['nas.1'] },
     { kind: 'lxc', vmid: 101, target: 'pve11', mark: 'BC:24:11:00:00:02', storages: ['nas.1', 'ceph'] },
   ],
+  originals: [],
 };
+const linesOf = (planned: MoveBlock) => moveBlock(planned) ?? assert.fail('no block');
 const nodes = ['pve1', 'pve2', 'pve11'].map(
   (name): StandInNode => ({
     name,
@@ -54,7 +56,7 @@ const node = { node: 'pve1' };
 
 describe('the block that moves the guests of an offline node', () => {
   it('moves each configuration to its node', () => {
-    assert.deepEqual(paste(moveBlock(block), cluster), {
+    assert.deepEqual(paste(linesOf(block), cluster), {
       status: 0,
       output: `${messages.done()}\n`,
       configs: after,
@@ -62,7 +64,7 @@ describe('the block that moves the guests of an offline node', () => {
   });
 
   it('changes nothing when it is pasted again', () => {
-    assert.partialDeepStrictEqual(paste(moveBlock(block), { ...cluster, configs: after }), {
+    assert.partialDeepStrictEqual(paste(linesOf(block), { ...cluster, configs: after }), {
       status: 0,
       configs: after,
     });
@@ -70,13 +72,21 @@ describe('the block that moves the guests of an offline node', () => {
 
   it('finishes a move that was interrupted', () => {
     const configs = { 'pve2/qemu-server/100.conf': vm, 'pve1/lxc/101.conf': container };
-    assert.deepEqual(paste(moveBlock(block), { ...cluster, configs }).configs, after);
+    assert.deepEqual(paste(linesOf(block), { ...cluster, configs }).configs, after);
   });
 
   const refusals: Record<string, [Partial<StandInCluster>, string]> = {
     'on another cluster': [{ name: 'prod2' }, messages.otherCluster({ cluster: 'prod' })],
     'on a cluster of the same name with other guests': [
       withContainer(container.replace('00:02', '00:03')),
+      messages.otherGuest(),
+    ],
+    'if only the notes of another guest name the planned one': [
+      withContainer(`#copy of BC:24:11:00:00:02\n${container.replace('00:02', '00:03')}`),
+      messages.otherGuest(),
+    ],
+    'if only a snapshot of another guest has the planned address': [
+      withContainer(`${container.replace('00:02', '00:03')}\n[old]\n${container}`),
       messages.otherGuest(),
     ],
     'without quorum': [{ isQuorate: false }, messages.noQuorum()],
@@ -114,10 +124,55 @@ describe('the block that moves the guests of an offline node', () => {
   };
   for (const [title, [changes, reason]] of Object.entries(refusals))
     it(`moves nothing ${title}`, () => {
-      const { status, output, configs } = paste(moveBlock(block), { ...cluster, ...changes });
+      const { status, output, configs } = paste(linesOf(block), { ...cluster, ...changes });
       assert.ok(output.endsWith(`${reason} ${messages.nothingMoved()}\n`), output);
       assert.deepEqual([status, configs], [1, changes.configs ?? before]);
     });
+
+  it('is not built from a value with a line break', () => {
+    const value = 'a\nPROXBOX\necho x >nodes/x.conf';
+    const guests = (changes: object) => ({ guests: block.guests.map((guest) => ({ ...guest, ...changes })) });
+    for (const changes of [
+      { cluster: value },
+      { node: value },
+      guests({ mark: value }),
+      guests({ target: value }),
+      guests({ storages: [value] }),
+      { originals: [{ kind: 'lxc', vmid: 103, mark: value } as const] },
+    ])
+      assert.equal(moveBlock({ ...block, ...changes }), null);
+  });
+
+  describe('with the original of a restored guest', () => {
+    const file = 'pve1/lxc/103.conf';
+    const original = '#onboot: 1\nnet0: hwaddr=BC:24:11:00:00:03\nonboot: 1\nswap: 0\n\n[old]\nonboot: 1\n';
+    const lines = linesOf({ ...block, originals: [{ kind: 'lxc', vmid: 103, mark: 'BC:24:11:00:00:03' }] });
+    const pasteWith = (text: string, changes: Partial<StandInCluster> = {}) =>
+      paste(lines, { ...cluster, configs: { ...before, [file]: text }, ...changes });
+
+    it('turns off Start at boot in its current settings only', () => {
+      assert.partialDeepStrictEqual(pasteWith(original), {
+        status: 0,
+        configs: { ...after, [file]: original.replace('onboot: 1\nswap', 'swap') },
+      });
+    });
+
+    it('leaves another guest with its VMID alone, and still moves the others', () => {
+      const other = original.replace('00:03', '00:04');
+      assert.deepEqual(pasteWith(other).configs, { ...after, [file]: other });
+    });
+
+    it('moves the others if the original is gone', () => {
+      assert.partialDeepStrictEqual(paste(lines, cluster), { status: 0, configs: after });
+    });
+
+    it('changes nothing if a check fails', () => {
+      assert.deepEqual(pasteWith(original, { responding: ['pve1.invalid'] }).configs, {
+        ...before,
+        [file]: original,
+      });
+    });
+  });
 
   it('runs nothing that a name contains', () => {
     const name = `a'b $(echo x >nodes/x.conf) \`echo x >nodes/y.conf\`; *`;
@@ -128,7 +183,7 @@ describe('the block that moves the guests of an offline node', () => {
         guests: block.guests.map((guest) => ({ ...guest, [key]: name })),
       })),
     ]) {
-      const { status, configs } = paste(moveBlock({ ...block, ...changes }), cluster);
+      const { status, configs } = paste(linesOf({ ...block, ...changes }), cluster);
       assert.deepEqual([status, configs], [1, before]);
     }
   });

@@ -12,6 +12,8 @@ const dependenciesSchema = z.object({
   guestFrom: z.number().optional(),
   /** VMIDs that were free when the run began, and that one of its earlier clones must have received. */
   clonedVmids: z.array(z.number()).default([]),
+  /** The start of a VM that must have ended without finding its disk locked. */
+  lockTest: z.number().optional(),
   /** The steps that must have ended, with any result, each with the time to wait after its success. */
   after: z.array(z.object({ step: z.number(), delayMs: z.number().optional() })).optional(),
 });
@@ -30,8 +32,9 @@ export function withDependencies(item: RunItemRecord, added: Partial<Dependencie
   const steps = [...new Set(current.steps.concat(added.steps ?? [], guestFrom ?? []))].sort((a, b) => a - b);
   const clonedVmids = current.clonedVmids.concat(added.clonedVmids ?? []);
   const after = added.after ?? current.after;
-  if (steps.length + clonedVmids.length === 0 && after === undefined) return item;
-  return { ...item, dependencies_json: JSON.stringify({ steps, guestFrom, clonedVmids, after }) };
+  const lockTest = added.lockTest ?? current.lockTest;
+  if (steps.length + clonedVmids.length === 0 && (after ?? lockTest) === undefined) return item;
+  return { ...item, dependencies_json: JSON.stringify({ steps, guestFrom, clonedVmids, after, lockTest }) };
 }
 
 /** Returns whether an item decides which guest has its VMID: a restore, or an entry of a document. */

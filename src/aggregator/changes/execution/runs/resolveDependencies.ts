@@ -1,3 +1,5 @@
+import { guestLabel } from '../../../../contract/guestName.ts';
+import { isDiskLockError } from '../../../../domain/states/errorAdvice.ts';
 import type { RunItemRecord } from '../../../store/repositories/runRepository.ts';
 import { createdVmidOf } from './createdGuest.ts';
 import { dependenciesOf, usedVmidsOf } from './dependencies.ts';
@@ -29,7 +31,7 @@ export async function resolveDependencies(
   item: RunItemRecord,
   earlier: readonly StartedStep[],
 ): Promise<ResolvedItem> {
-  const { steps, guestFrom, clonedVmids } = dependenciesOf(item);
+  const { steps, guestFrom, clonedVmids, lockTest } = dependenciesOf(item);
   const refuse = (refusal: string): ResolvedItem => ({ item: resolved, refusal, creators: new Map() });
   const finished: RunItemRecord[] = [];
   let resolved = item;
@@ -40,6 +42,13 @@ export async function resolveDependencies(
     if (index === guestFrom) resolved = { ...item, vmid: createdVmidOf(result), kind: result.kind };
     finished.push(result);
   }
+  const tested = lockTest === undefined ? undefined : await earlier[lockTest]?.result;
+  if (tested !== undefined && isDiskLockError(tested.message))
+    return refuse(
+      runEngineMessages.diskLocked({
+        guest: guestLabel({ kind: 'qemu', vmid: tested.vmid ?? 0, name: tested.name }),
+      }),
+    );
   if (clonedVmids.length > 0) {
     const clones = await Promise.all(earlier.filter(({ op }) => op === 'clone').map(({ result }) => result));
     const created = new Set(clones.map(createdVmidOf));

@@ -21,6 +21,8 @@ export const runEngineMessages = defineMessages('runEngine', {
   auditEntryIncomplete: 'The result could not be written to the audit journal.',
   dependencyFailed:
     'Not run, because it depends on step {position}, which did not succeed. Resolve the problem of that step, and try again.',
+  diskLocked:
+    'Not started, because a disk of {guest} is locked, so the lost node is probably still running its guests. Do not start this guest by hand. Power off that node, and repeat the recovery.',
   dependencyUnknown:
     'Not run, because it depends on step {position}, whose outcome is unknown. Check the guest and its tasks before you try again.',
   guestDeleted:

@@ -18,7 +18,7 @@ import { readStorageOrder } from './storageOrder.ts';
 /** Turns operations into the items of a run. */
 
 /** A step that the aggregator has planned, which may follow others without needing their success. */
-export type OrderedStep = OperationStep & Pick<Dependencies, 'after'>;
+export type OrderedStep = OperationStep & Pick<Dependencies, 'after' | 'lockTest'>;
 
 /** Returns the name of a step's subject. A backup job is named in the options. */
 export function subjectNameOf({ operation, name = null, options }: OperationStep): string | null {
@@ -54,6 +54,7 @@ export async function queueOperations(
     withDependencies(queuedOperation(runUuid, index, withNewGuest(step, steps)), {
       steps: step.depends_on ?? [],
       guestFrom: step.guest_from,
+      lockTest: step.lockTest,
       after: order[index]?.length ? [...(step.after ?? []), ...order[index]] : step.after,
     }),
   );

@@ -23,6 +23,8 @@ import { listsAllGuests } from '../../facts/cluster/volumeUse.ts';
 import { doubtLabels, guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hasVanished, identityOf, isRecoveryOf, savedIdentityOf, wasRecoveredBeside } from './lostGuests.ts';
 import { addFindings, doubtResult, type GuestDraft, isViable, type PlanContext } from './planContext.ts';
+import { originalsInBlock } from './rootStep.ts';
+import { sharedDiskMessages } from './sharedDiskMessages.ts';
 import { checkSurvivingDisks } from './survivingDisks.ts';
 
 /** Decides what a guest's original and its existing copies mean for its recovery. */
@@ -162,9 +164,20 @@ function applyReplacement(
   addFindings(draft, draft.start && replacement === 'running' ? { ...result, verdict: 'blocked' } : result);
 }
 
-/** Gives the guests of each lost node one command that keeps their originals off. */
+/** Says how the originals on a lost node are kept off: by the run's block for root, or else by one command for each node. */
 export function warnOfOriginals(drafts: readonly GuestDraft[]): void {
-  const affected = drafts.filter(({ mayStartWithNode, status }) => mayStartWithNode && status !== 'blocked');
+  const inBlock = new Set(originalsInBlock(drafts).map(({ draft }) => draft));
+  for (const draft of inBlock)
+    addFindings(
+      draft,
+      note(
+        'original_kept_off',
+        sharedDiskMessages.keepsOriginalOff.finding({ node: draft.guest.node ?? '' }),
+      ),
+    );
+  const affected = drafts.filter(
+    (draft) => draft.mayStartWithNode && draft.status !== 'blocked' && !inBlock.has(draft),
+  );
   for (const [node, group] of groupBy(affected, ({ guest }) => guest.node)) {
     const command = bootOffCommand(
       group.map(({ guest }) => guest),

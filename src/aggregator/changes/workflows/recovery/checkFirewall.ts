@@ -8,6 +8,7 @@ import { warning } from '../../checks/findings/checkResult.ts';
 import { checkMessages } from '../../checks/findings/findingMessages.ts';
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
+import { wasInUse } from './lostGuests.ts';
 import type { GuestDraft, PlanContext } from './planContext.ts';
 import { addFindings } from './planContext.ts';
 
@@ -18,7 +19,10 @@ export function usesFirewall({ config }: InspectedBackup): boolean {
   return parseNics(config.values).some(({ options }) => parseFlag(options.get('firewall')) === true);
 }
 
-/** Warns each guest that would lose its firewall, and returns the warnings for the whole plan. */
+/**
+ * Warns each guest that would lose its firewall, and returns the warnings for the whole plan. If the firewall is known to
+ * be off, such a guest starts only if its choices ask for that.
+ */
 export async function checkFirewall(
   { probe, choices }: PlanContext,
   drafts: readonly GuestDraft[],
@@ -38,18 +42,20 @@ export async function checkFirewall(
   if (options?.isEnabled) return [messages.firewallObjects.finding({ target })];
   const state = (options === null ? messages.firewallUnreadable : messages.firewallOff)({ target });
   const known = affected.filter(({ guest }) => guest.setup?.hasClusterFirewall);
-  for (const draft of known)
-    addFindings(
-      draft,
-      warning(
-        'firewall_off',
-        explain(
+  for (const draft of known) {
+    const { guest, backup, existing } = draft;
+    const staysOff = options !== null && guest.choices.start !== true && !existing?.isRunning;
+    if (staysOff) draft.start = false;
+    const finding = staysOff
+      ? explain(messages.offForFirewall.finding(), joinSentences(state, messages.offForFirewall()))
+      : explain(
           messages.hadFirewall.finding(),
           joinSentences(state, messages.hadFirewall(), messages.firewallAdvice()),
-        ),
-        'start',
-      ),
-    );
+        );
+    addFindings(draft, warning('firewall_off', finding, 'start'));
+    if (staysOff && backup !== undefined && wasInUse(guest, backup))
+      draft.followUps.push(finding.explanation);
+  }
   // New network devices have the option by default, so it does not show that a guest had rules.
   return known.length === affected.length
     ? []

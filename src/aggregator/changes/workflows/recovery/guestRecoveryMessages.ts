@@ -241,6 +241,11 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
     'Will run without its rules',
     'It was on before the loss. Without it, this guest will run without its firewall rules.',
   ),
+  offForFirewall: later(
+    'Firewall',
+    'Stays off until the firewall is on',
+    'It was on before the loss, so this guest is not started. Put back /etc/pve/firewall/cluster.fw, or set up the firewall under Datacenter > Firewall, and repeat the recovery. To run the guest without its rules, choose to start it.',
+  ),
   mayHaveHadFirewall: 'Any guest that had firewall rules will then run without them.',
   firewallAdvice:
     'Put back /etc/pve/firewall/cluster.fw, or set up the firewall under Datacenter > Firewall, before the guests start.',

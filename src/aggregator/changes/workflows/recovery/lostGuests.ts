@@ -61,6 +61,15 @@ export function identityOf(guest: Candidate, backup?: InspectedBackup): GuestIde
   return guest.identity ?? lastIdentityOf(guest);
 }
 
+/** Returns a text that identifies a guest's configuration file, if any is known. */
+export function markOf(guest: Candidate, backup?: InspectedBackup): string | undefined {
+  const { profile } = guest;
+  if (profile != null)
+    return profile.uuid ?? profile.networks.find(({ mac }) => mac !== null)?.mac ?? profile.disks[0]?.volume;
+  const { uuid, macs } = identityOf(guest, backup);
+  return uuid ?? macs[0];
+}
+
 /** Compares a guest with the identity in a backup. Its timeline may be lost with its host, so the IDs decide. */
 export function matchOf(guest: Candidate, saved: GuestIdentity): ReturnType<typeof compareIdentities> {
   return compareIdentities(identityOf(guest), saved);

@@ -1,15 +1,20 @@
-import { shellWord } from '../../../../base/shellLine.ts';
+import { safeLinePattern, shellWord } from '../../../../base/shellLine.ts';
+import { bootOffScript } from '../../../../domain/backups/guestCommands.ts';
 import { moveBlockMessages as messages } from './sharedDiskMessages.ts';
 
 /** Builds the block with which `root` moves the configurations of an offline node's guests. */
 
-/** One guest of the block. */
-export interface BlockGuest {
+/** A guest of the offline node. */
+interface MarkedGuest {
   readonly kind: 'qemu' | 'lxc';
   readonly vmid: number;
-  readonly target: string;
-  /** A text that only its configuration has, such as its UUID. */
+  /** A text that only its current settings have, such as its UUID. */
   readonly mark: string;
+}
+
+/** A guest that the block moves. */
+export interface BlockGuest extends MarkedGuest {
+  readonly target: string;
   /** The shared storages that its disks may be on. */
   readonly storages: readonly string[];
 }
@@ -21,6 +26,8 @@ export interface MoveBlock {
   /** When the user confirmed that the node is off, in epoch seconds of the cluster's clock. */
   readonly confirmedAtSeconds: number;
   readonly guests: readonly BlockGuest[];
+  /** The guests that the run restores elsewhere. The block turns off their Start at boot. */
+  readonly originals: readonly MarkedGuest[];
 }
 
 const delimiter = 'PROXBOX';
@@ -29,14 +36,27 @@ const delimiter = 'PROXBOX';
  * Returns the lines of the block. It runs in a shell of its own, and moves nothing unless every check has passed. A guest
  * that is already on its target is skipped. The LRM of an online node rewrites `lrm_status` every few seconds, even
  * without HA, which shows a node that has come and gone since the confirmation.
+ *
+ * Returns `null` if a value has a control character, because a line break could end the here-document.
  */
-export function moveBlock({ cluster, node, confirmedAtSeconds, guests }: MoveBlock): string[] {
+export function moveBlock({
+  cluster,
+  node,
+  confirmedAtSeconds,
+  guests,
+  originals,
+}: MoveBlock): string[] | null {
+  const values = [
+    cluster,
+    node,
+    ...guests.flatMap(({ target, storages }) => [target, ...storages]),
+    ...[...guests, ...originals].map(({ mark }) => mark),
+  ];
+  if (!values.every((value) => safeLinePattern.test(value))) return null;
   const stop = (text: string): string => `stop ${shellWord(text)}`;
   const stopAtGuest = (text: string): string => `stop "$2:" ${shellWord(text)}`;
   const rows = guests.map(({ kind, vmid, target, mark, storages }) =>
-    [kind === 'lxc' ? 'lxc' : 'qemu-server', vmid, target, mark, storages.map(toPattern).join('|')]
-      .map(shellWord)
-      .join(' '),
+    [folderOf(kind), vmid, target, mark, storages.map(toPattern).join('|')].map(shellWord).join(' '),
   );
   return [
     `bash <<'${delimiter}'`,
@@ -47,6 +67,7 @@ export function moveBlock({ cluster, node, confirmedAtSeconds, guests }: MoveBlo
     '}',
     `stop() { echo "$*" ${shellWord(messages.nothingMoved())} >&2; exit 1; }`,
     `member() { grep -F "\\"$1\\": { \\"id\\":" "$pve/.members"; }`,
+    `settings() { sed -e '/^\\[/,$d' -e '/^#/d' -e '/^description:/d' "$1"; }`,
     'check_node() {',
     `  grep -qF "\\"cluster\\": { \\"name\\": \\"$cluster\\"," "$pve/.members" || ${stop(messages.otherCluster({ cluster }))}`,
     `  grep -q '"quorate": 1 ' "$pve/.members" || ${stop(messages.noQuorum())}`,
@@ -56,9 +77,9 @@ export function moveBlock({ cluster, node, confirmedAtSeconds, guests }: MoveBlo
     '  local file="$pve/nodes/$node/$1/$2.conf"',
     '  [ -e "$file" ] || file="$pve/nodes/$3/$1/$2.conf"',
     `  [ -e "$file" ] || ${stopAtGuest(messages.elsewhere({ node }))}`,
-    `  grep -qiF -e "$4" "$file" || ${stopAtGuest(messages.otherGuest())}`,
+    `  settings "$file" | grep -qiwF -e "$4" || ${stopAtGuest(messages.otherGuest())}`,
     `  member "$3" | grep -q '"online": 1' || ${stopAtGuest(messages.targetOffline())}`,
-    `  sed '/^\\[/q' "$file" | grep -E '^((ide|sata|scsi|virtio|efidisk|tpmstate|mp|unused|virtiofs)[0-9]+|rootfs):' |`,
+    `  settings "$file" | grep -E '^((ide|sata|scsi|virtio|efidisk|tpmstate|mp|unused|virtiofs)[0-9]+|rootfs):' |`,
     `    grep -qvE "[ ,](file=|volume=)?($5):|[ ,]media=cdrom" && ${stopAtGuest(messages.otherDisks())}`,
     '}',
     'move() {',
@@ -78,10 +99,29 @@ export function moveBlock({ cluster, node, confirmedAtSeconds, guests }: MoveBlo
     `    ${stop(messages.responds({ node }))}`,
     'done < <(sort -u <<<"$addresses")',
     'check_node',
+    ...keepOffLines(originals),
     'guests move',
     `echo ${shellWord(messages.done())}`,
     delimiter,
   ];
+}
+
+/** The run continues once the files have moved, so this comes first. Another guest with an original's VMID is left alone. */
+function keepOffLines(originals: readonly MarkedGuest[]): string[] {
+  if (originals.length === 0) return [];
+  return [
+    'keep_off() {',
+    '  local file="$pve/nodes/$node/$1/$2.conf"',
+    '  [ -e "$file" ] || return 0',
+    `  settings "$file" | grep -qiwF -e "$3" || { echo "$2:" ${shellWord(messages.otherOriginal())} >&2; return 0; }`,
+    `  ${bootOffScript} "$file" || stop "$2:" ${shellWord(messages.keepOffFailed())}`,
+    '}',
+    ...originals.map(({ kind, vmid, mark }) => `keep_off ${folderOf(kind)} ${vmid} ${shellWord(mark)}`),
+  ];
+}
+
+function folderOf(kind: MarkedGuest['kind']): string {
+  return kind === 'lxc' ? 'lxc' : 'qemu-server';
 }
 
 /** Of the characters in a storage's name, only the dot has a meaning in a pattern. */

@@ -112,6 +112,8 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
   };
 
   const [room, drafts] = await Promise.all([TargetRoom.read(context), inspectGuests(context)]);
+  const warnings = isDrill ? [] : await checkFirewall(context, drafts);
+  sortByStart(drafts);
   const placedOn = new Map<number, string>();
   const nodeOf: NodeLookup = (vmid) =>
     placedOn.get(vmid) ??
@@ -132,14 +134,13 @@ export async function planRecovery(inputs: PlanInputs): Promise<DraftPlan> {
     drafts.flatMap(({ backup }) => (backup ? storageAliases(backup.listEntry.storage, configs) : [])),
   );
   if (!isDrill) await planSettings(context, placed, nodeOf, restoredFrom);
-  warnOfOriginals(drafts);
-  const warnings = isDrill ? [] : await checkFirewall(context, drafts);
   for (const draft of placed) if (isFinished(draft)) draft.status = 'recovered';
   await foreseeRights(
     context,
     drafts,
     lists.problems.some(({ code }) => code === 'backups_hidden'),
   );
+  warnOfOriginals(drafts);
   const isReinstalled =
     choices.source === choices.target &&
     drafts.some(
@@ -224,9 +225,13 @@ async function inspectGuests(context: PlanContext): Promise<GuestDraft[]> {
   );
   // The copies of a drill have no network, and so serve nothing.
   if (!context.isDrill) startServersFirst(drafts, context.saved.map);
-  // Within a group, small guests come first, so that they do not wait for a long restore.
+  return drafts;
+}
+
+/** Within a group, small guests come first, so that they do not wait for a long restore. */
+function sortByStart(drafts: GuestDraft[]): void {
   const diskBytes = ({ backup }: GuestDraft): number => (backup ? sizeOf(backup).diskBytes : 0);
-  return drafts.sort(
+  drafts.sort(
     (a, b) =>
       Number(b.start) - Number(a.start) ||
       startupOf(a).order - startupOf(b).order ||

@@ -292,7 +292,9 @@ function statusWord(draft: GuestDraft) {
   if (draft.status !== 'ready') return draft.status;
   if (omitsSetting(draft)) return 'partial';
   if (dataGapsOf(draft).length > 0) return 'lacksData';
-  return draft.guest.doubt !== undefined && !draft.start ? 'staysOff' : 'ready';
+  const isHeldBack =
+    draft.guest.doubt !== undefined || draft.findings.some(({ code }) => code === 'firewall_off');
+  return isHeldBack && !draft.start ? 'staysOff' : 'ready';
 }
 
 function pinChoices(draft: GuestDraft, isDrill: boolean): GuestChoices {

@@ -28,6 +28,7 @@ import { withReadRetry } from '../../facts/withReadRetry.ts';
 import { requirePermission } from '../approvals/requestGuards.ts';
 import type { IntentService } from '../intentService.ts';
 import { mapReadErrors } from '../operations/operationService.ts';
+import { DiskWriteDetector } from './diskWriteDetector.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
 import { hasVanished, identityOf, savedIdentityOf } from './lostGuests.ts';
@@ -67,12 +68,14 @@ export class RecoveryService {
   readonly #store: RecoveryStores;
   readonly #sources: RecoverySources;
   readonly #newStorages: NewStorageWaiter;
+  readonly #diskWrites: DiskWriteDetector;
 
   constructor(intent: IntentService, store: RecoveryStores, sources: RecoverySources) {
     this.#intent = intent;
     this.#store = store;
     this.#sources = sources;
     this.#newStorages = new NewStorageWaiter(intent.clock);
+    this.#diskWrites = new DiskWriteDetector(intent.clock);
   }
 
   /** @param sourceActor the caller with their permissions on the source, which a run needs too */
@@ -131,10 +134,7 @@ export class RecoveryService {
     const ready = drafts
       .filter((draft) => isMoved(draft) || isPlaced(draft))
       .filter(({ status }) => status === 'ready');
-    const rootStep = await mapReadErrors(
-      target,
-      readRootStep(target.api, ready.filter(isMoved), this.#intent.clock.now()),
-    );
+    const rootStep = await mapReadErrors(target, readRootStep(target.api, ready, this.#intent.clock.now()));
     const concurrency = choices.at_once ?? defaultConcurrency;
     const steps = isDrill
       ? drillSteps(ready.filter(isPlaced), choices.source !== choices.target)
@@ -251,6 +251,7 @@ export class RecoveryService {
     const blockers = [
       ...(latest?.isRunning ? [blocked('recovery_running', messages.alreadyRunning(choices))] : []),
       ...(readOnly === null ? [] : [blocked(readOnly.code, readOnly.message)]),
+      ...(await this.#diskWrites.check(plan)),
     ];
     return { drafts: plan.drafts, view: toRecoveryPlan(plan, blockers), latest };
   }

@@ -38,11 +38,21 @@ export function drillSteps(drafts: readonly PlacedDraft[], isForeign: boolean): 
 /**
  * Returns the steps of a recovery. A step that waits occupies a worker, so each start comes some restores after its own.
  * The run itself makes every step depend on the restore of its guest.
+ *
+ * QEMU locks an image file, and nothing locks the disk of a container. One moved VM therefore starts before every moved
+ * container, and no later guest starts if its disk is locked.
  */
 export function recoverySteps(
-  drafts: readonly (PlacedDraft | MovedDraft)[],
+  inStartOrder: readonly (PlacedDraft | MovedDraft)[],
   concurrency: number,
 ): OrderedStep[] {
+  const moved = inStartOrder.filter(isMoved).filter((draft) => moveSteps(draft).some(startsGuest));
+  const vms = moved.filter(({ guest }) => guest.kind === 'qemu');
+  const tester = vms.find(hasImageFile) ?? vms[0];
+  const isAhead =
+    tester !== undefined && moved.slice(0, moved.indexOf(tester)).some(({ guest }) => guest.kind === 'lxc');
+  const drafts = isAhead ? [tester, ...inStartOrder.filter((draft) => draft !== tester)] : inStartOrder;
+  let lockTest: number | undefined;
   const steps: OrderedStep[] = [];
   const lastSteps = new Map<GuestDraft, number[]>();
   const append = (chain: readonly OrderedStep[], first: readonly number[] = []): number[] =>
@@ -52,10 +62,18 @@ export function recoverySteps(
     const draft = drafts[index - concurrency];
     if (draft !== undefined) {
       const { order, delayMs } = startupOf(draft);
-      const after = [...groups].findLast(([other]) => other < order)?.[1];
+      const after = [...groups]
+        .filter(([other]) => other < order)
+        .sort(([a], [b]) => a - b)
+        // A group with only the VM that started ahead has not waited for the group before it.
+        .slice(isAhead ? -2 : -1)
+        .flatMap(([, starts]) => starts);
       const own = isMoved(draft) ? moveSteps(draft) : startSteps(draft);
-      const chain = own.map((step) => (startsGuest(step) ? { ...step, after } : step));
+      const chain = own.map((step) =>
+        startsGuest(step) ? { ...step, ...(after.length > 0 && { after }), lockTest } : step,
+      );
       lastSteps.set(draft, append(chain, lastSteps.get(draft)));
+      if (draft === tester) lockTest = steps.length - 1;
       if (chain.some(startsGuest))
         groups.set(order, [
           ...(groups.get(order) ?? []),
@@ -76,6 +94,10 @@ export function recoverySteps(
   let after = steps.flatMap(({ operation }, step) => (operation === 'add_to_ha' ? { step } : []));
   for (const rule of rules) after = [{ step: steps.push({ ...rule, after }) - 1 }];
   return steps;
+}
+
+function hasImageFile({ guest }: GuestDraft): boolean {
+  return guest.profile?.disks.some(({ volume }) => /:\d+\/.+\.(?:raw|qcow2|vmdk)$/.test(volume)) === true;
 }
 
 function startsGuest({ operation, options }: OperationStep): boolean {

@@ -5,6 +5,7 @@ import { blocked, note, warning } from '../../checks/findings/checkResult.ts';
 import { guardLostNode } from '../../checks/guards/duplicates/lostNodeRules.ts';
 import { haStateOf } from '../../facts/cluster/clusterFacts.ts';
 import { disarmStateOf, readHaStatusSnapshot } from '../operations/haStatusSnapshot.ts';
+import { markOf } from './lostGuests.ts';
 import { addFindings, type GuestDraft, type LostGuest, type Move, type PlanContext } from './planContext.ts';
 import { sharedDiskMessages as messages } from './sharedDiskMessages.ts';
 
@@ -99,7 +100,7 @@ function toMove({ facts, probe }: PlanContext, guest: LostGuest, from: string): 
     ...profile.hostDevices,
   ].find((key) => !monitored?.some((need) => need.key === key && need.type === 'mapping'));
   if (device !== undefined) return messages.deviceIsLocal({ key: device, node: from });
-  const mark = profile.uuid ?? profile.networks.find(({ mac }) => mac !== null)?.mac ?? disks[0]?.volume;
+  const mark = markOf(guest);
   if (mark === undefined) return messages.configUnknown();
   return {
     from,

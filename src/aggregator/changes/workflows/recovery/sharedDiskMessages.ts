@@ -30,6 +30,15 @@ export const sharedDiskMessages = defineFindings('sharedDisks', {
   runBlock:
     'Paste this block into a root shell on {node}, or on another online node of the cluster. The run is waiting for it.',
   clusterNameUnknown: 'The cluster did not report its name.',
+  unsafeValue:
+    "The block for root cannot be built, because a name or an ID from Proxmox contains a control character. Check the cluster's name, its storages and the guests' settings.",
+  keepsOriginalOff: informs(
+    'Original',
+    'Will stay off',
+    'The block for root will turn off Start at boot for its original, so that it stays off when {node} returns.',
+  ),
+  diskIsWritten:
+    'No guest can be recovered from {node}, because {volume} of {guest} is still being written. {node} is probably cut off from the cluster, but not from its storage. Power it off, wait a minute, and plan again.',
   keepsDisks: informs(
     'Disks',
     'Kept on {storages}',
@@ -83,6 +92,8 @@ export const moveBlockMessages = defineMessages('moveBlock', {
   otherGuest: 'This is not the guest that the recovery has planned for.',
   otherDisks:
     'It has a disk that the plan did not check. Cancel the recovery, and repeat it without this guest.',
+  otherOriginal: 'This is not the guest that the recovery restores, so its Start at boot was not changed.',
+  keepOffFailed: 'Its Start at boot could not be turned off. Paste the block again.',
   moveFailed: 'Its file could not be moved. Paste the block again.',
   done: 'The guests are on their new nodes. The recovery will start them. If it has paused, resume it.',
 });
