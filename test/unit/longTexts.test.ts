@@ -56,6 +56,6 @@ describe('very long external input', () => {
 
   it('redacts a log line in linear time', () => {
     for (const part of ['token-', 'QUJD', 'a@b!', 'Basic ', 'authorization ', '://a', 'PVE:a', '-----BEGIN '])
-      assert.ok(redactText(`pwd=hunter2 ${repeated(part)}`).startsWith('pwd=[redacted] '), part);
+      assert.ok(redactText(`pwd=hunter2; ${repeated(part)}`).startsWith('pwd=[redacted]; '), part);
   });
 });
