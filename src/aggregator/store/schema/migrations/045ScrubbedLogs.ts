@@ -68,7 +68,7 @@ function scrubText(text: string, owner?: Row): string {
 }
 
 const textsSchema = z.array(z.string());
-const quotesSchema = z.array(z.looseObject({ atMs: z.number(), text: z.string() }));
+const quotesSchema = z.array(z.object({ atMs: z.number(), text: z.string() }));
 
 /** Returns a damaged or clean document byte for byte. */
 function scrubJson(json: string): string {
@@ -88,8 +88,7 @@ function scrubValue(value: unknown, name: string, owner: Row): unknown {
       Object.entries(fields).map(([key, inner]) => [key, scrubValue(inner, key, fields)]),
     );
   }
-  const quotes = name === 'lines' ? quotesSchema.safeParse(value).data : undefined;
-  if (quotes !== undefined) return scrubQuotes(quotes);
+  if (name === 'lines' && quotesSchema.safeParse(value).success) return scrubQuotes(value);
   const texts = name === 'lines' || name === 'evidence' ? textsSchema.safeParse(value).data : undefined;
   if (texts !== undefined && name === 'evidence') return scrubFormatted(joinFailedCommands(texts));
   return (texts ? joinFailedCommands(texts) : value).map((item) => scrubValue(item, '', owner));
