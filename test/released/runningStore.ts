@@ -1,9 +1,11 @@
 // Runs an aggregator process with a store and the simulated cluster `lab`, and reads the store through its API.
+
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rootDir } from '../../scripts/lib/base.mjs';
+import { withoutCommandLines } from '../../src/base/withoutCommandLines.ts';
 import { type Simulator, type SimulatorOptions, startSimulator } from '../../src/simulator/simulator.ts';
 import { startProgram } from '../support/processes.ts';
 
@@ -205,7 +207,9 @@ export function findMissingValues(expected: unknown, actual: unknown, parentPath
       return name in actual ? findMissingValues(value, (actual as Row)[name], at) : [`${at} is gone`];
     });
   }
-  return Object.is(expected, actual)
+  // A migration removes the command lines that older releases stored.
+  return Object.is(expected, actual) ||
+    (typeof expected === 'string' && withoutCommandLines(expected) === actual)
     ? []
     : [`${parentPath} was ${JSON.stringify(expected)} and is ${JSON.stringify(actual)}`];
 }

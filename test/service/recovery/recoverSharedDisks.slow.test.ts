@@ -257,7 +257,9 @@ describe('recovering guests with their shared disks', function () {
   describe('of a node that may still run', () => {
     const choices = { ...moveGuests, only: [105, 111] };
     beforeEach(() =>
-      open([powerOff(2), wait(4 * minuteMs)], setGuest(111, { startup: 'order=1' }), { guests: 12 }),
+      open([powerOff(2), wait(4 * minuteMs)], () => site.guest(111).config.set('startup', 'order=1'), {
+        guests: 12,
+      }),
     );
     function changeDisks(vmid: number, changes: { ctime?: number; isLocked?: boolean }): void {
       const { volumes } = site.actualState;
