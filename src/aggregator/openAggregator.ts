@@ -22,7 +22,7 @@ import type { LostGuestFinder } from './collect/details/lostGuestFinder.ts';
 import { readLostVmids } from './collect/details/lostVmids.ts';
 import { readStorageConditions } from './collect/details/storageConditions.ts';
 import { createFleetCollector, type MutableFleetCollector } from './collect/fleetCollector.ts';
-import { type StaticAddressIndex } from './collect/guests/staticAddressIndex.ts';
+import type { StaticAddressIndex } from './collect/guestConfigs/staticAddressIndex.ts';
 import type { HistoryRecorder } from './collect/history/historyRecorder.ts';
 import type { StartMonitor } from './collect/startMonitor.ts';
 import { CertificateWatch } from './config/certificateWatch.ts';

@@ -10,7 +10,7 @@ import type { LoadTimeframe } from '../../contract/model/loadTimeframe.ts';
 import type { PveList, PveListName } from '../../pve/clusterLists.ts';
 import type { ClusterApiClient } from './clusterApiClient.ts';
 import type { GuestConfigCache } from './guestConfigs/guestConfigCache.ts';
-import { type StaticAddressIndex } from './guests/staticAddressIndex.ts';
+import type { StaticAddressIndex } from './guestConfigs/staticAddressIndex.ts';
 import type { StartMonitor } from './startMonitor.ts';
 
 /** The interfaces through which the HTTP routes and the timeline read cluster data. `collect/` implements them. */

@@ -32,7 +32,12 @@ describe('a risk that a client meets', () => {
     }
     putGuest(world, { vmid: 603, node: 'pve1' });
     for (const vmid of [610, ...twins]) {
-      const { config } = putGuest(world, { vmid, node: 'pve1', type: 'lxc', status: vmid === 610 ? 'running' : 'stopped' });
+      const { config } = putGuest(world, {
+        vmid,
+        node: 'pve1',
+        type: 'lxc',
+        status: vmid === 610 ? 'running' : 'stopped',
+      });
       config.set('net0', `name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:02:${vmid - 600},ip=10.9.0.7/24`);
     }
     flows = await openFlows(service, 'aggregator');
@@ -49,7 +54,11 @@ describe('a risk that a client meets', () => {
     for (const volume of volumes.listByGuest(vmid)) volumes.free(volume);
   }
   const cli = (line: string) =>
-    runCommand(line.split(' '), { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira }, runOperatorCommandLine);
+    runCommand(
+      line.split(' '),
+      { PROXBOX_URL: service.urls[0] ?? '', PROXBOX_API_KEY: people.mira },
+      runOperatorCommandLine,
+    );
   const statusOf = (vmid: number) => service.guest(vmid)?.status;
 
   for (const [line, vmid, status] of [

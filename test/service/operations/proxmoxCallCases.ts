@@ -258,7 +258,11 @@ export function guestCallCases(service: ServiceClient): Readonly<Record<string, 
   const destroy = () => ({});
   const rollback = () => ({ action: 'rollback', snapshot: 'then' });
   // Without a test of the backup, the overwrite is the only call.
-  const overwrite = (vmid: number) => ({ action: 'restore', backup: putBackup(cluster, vmid), accept_risks: ['unproven_backup'] });
+  const overwrite = (vmid: number) => ({
+    action: 'restore',
+    backup: putBackup(cluster, vmid),
+    accept_risks: ['unproven_backup'],
+  });
   /** A restore that fails leaves an unlocked VM without disks. */
   const lacksDisks = (vmid: number): boolean => {
     const guest = findGuest(vmid);

@@ -32,7 +32,8 @@ describe('an overwrite with a backup that nobody has read', () => {
   });
   after(() => service.stop());
 
-  const storages = () => ['local', 'local-zfs', 'nas', 'pbs'].flatMap((name) => world.volumes.storage(name) ?? []);
+  const storages = () =>
+    ['local', 'local-zfs', 'nas', 'pbs'].flatMap((name) => world.volumes.storage(name) ?? []);
   /** Leaves this much free on each storage. */
   const leaveFree = (freeBytes: number): void => {
     for (const { usedBytes, totalBytes } of storages())
@@ -40,7 +41,8 @@ describe('an overwrite with a backup that nobody has read', () => {
     world.revision += 1;
   };
   const backupsOf = (vmid: number): string[] =>
-    [...world.volumes.all].filter((volume) => volume.vmid === vmid && volume.backup != null)
+    [...world.volumes.all]
+      .filter((volume) => volume.vmid === vmid && volume.backup != null)
       .map(({ volid }) => volid);
   const post = (person: 'mira' | 'tom', route: string, body: object) =>
     service.request(person, 'POST', `${requests}${route}`, body);
@@ -57,11 +59,15 @@ describe('an overwrite with a backup that nobody has read', () => {
 
   /** Requests the overwrite of a guest that has changed since its backup. */
   async function request(kind: 'qemu' | 'lxc', vmid = nextVmid++) {
-    const guest = world.guests.get(vmid) ?? putGuest(world, { vmid, node, type: kind, status: 'stopped', cores: 2 });
+    const guest =
+      world.guests.get(vmid) ?? putGuest(world, { vmid, node, type: kind, status: 'stopped', cores: 2 });
     const backup = backupsOf(vmid)[0] ?? putBackup(world, vmid);
     guest.config.set('cores', '7');
     const target = { action: 'restore', backup, vmid, node, kind };
-    const { id } = parseResponse(approvalRequestSchema, (await post('mira', '', { ...target, cluster: 'lab' })).body);
+    const { id } = parseResponse(
+      approvalRequestSchema,
+      (await post('mira', '', { ...target, cluster: 'lab' })).body,
+    );
     const cores = () => world.guests.get(vmid)?.config.get('cores');
     return { id, target, vmid, backup, cores };
   }
@@ -79,7 +85,10 @@ describe('an overwrite with a backup that nobody has read', () => {
       const second = await request(kind, vmid);
       leaveFree(1024 ** 2);
       const codes = (await findingsOf(second.id)).map(({ code }) => code);
-      assert.deepEqual(codes.filter((code) => /testsFirst|backsUpFirst|unproven/.test(code)), []);
+      assert.deepEqual(
+        codes.filter((code) => /testsFirst|backsUpFirst|unproven/.test(code)),
+        [],
+      );
     });
 
     it(`leaves a ${kind} guest intact if the backup is corrupt`, async () => {

@@ -9,7 +9,7 @@ import type { ActiveMigration } from '../../../ha/prediction/checkOutage.ts';
 import type { PveDeleteClient, PveEndpoint, PveParams } from '../../../pve/pveClient.ts';
 import type { SavedCluster, VanishedGuests } from '../../collect/backups/backupInventory.ts';
 import type { StoredEvidence } from '../../collect/backups/storedEvidence.ts';
-import { type StaticAddressIndex } from '../../collect/guests/staticAddressIndex.ts';
+import type { StaticAddressIndex } from '../../collect/guestConfigs/staticAddressIndex.ts';
 import type { StartMonitor } from '../../collect/startMonitor.ts';
 import type { ApprovalRequestRecord } from '../../store/repositories/approvalRequestRepository.ts';
 import type { GuestMove, RecoveredGuest } from '../../store/repositories/recoveryRepository.ts';

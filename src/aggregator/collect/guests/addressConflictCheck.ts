@@ -3,8 +3,12 @@ import type { AddressConflict } from '../../../contract/model/healthChecks.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
+import {
+  type NetworkAddress,
+  networkAddressesOf,
+  StaticAddressIndex,
+} from '../guestConfigs/staticAddressIndex.ts';
 import { KeyedPoller } from '../polling/keyedPoller.ts';
-import { type NetworkAddress, networkAddressesOf, StaticAddressIndex } from './staticAddressIndex.ts';
 
 interface CurrentAddresses {
   readonly addresses: readonly NetworkAddress[];

@@ -4,7 +4,7 @@ import type { IntentSettings } from '../../../../src/aggregator/changes/facts/in
 import { IntentService } from '../../../../src/aggregator/changes/workflows/intentService.ts';
 import { isGuestRequest } from '../../../../src/aggregator/store/repositories/approvalRequestRepository.ts';
 import { nullLogger } from '../../../../src/base/logger.ts';
-import { type RiskKind } from '../../../../src/contract/operate/risks.ts';
+import type { RiskKind } from '../../../../src/contract/operate/risks.ts';
 import { FakeClock } from '../../../support/fakeClock.ts';
 import { actorNamed, FakeCluster, settingsWith } from './fakeCluster.ts';
 import { MemoryJournal, MemoryStore } from './memoryStore.ts';

@@ -13,7 +13,7 @@ import type { ActionSubject, GuardedAction } from './actions/guardedAction.ts';
 import { type ActionEffect, toEffect, toStateEffect } from './actions/guardedAction.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { type Precautions } from './precaution.ts';
+import type { Precautions } from './precaution.ts';
 
 /** What predicts the effects that an action does not know itself. */
 export interface Predictors {

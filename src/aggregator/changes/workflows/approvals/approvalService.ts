@@ -43,7 +43,7 @@ import type { JobPlanner } from './jobs/jobRequests.ts';
 import { JobRequests } from './jobs/jobRequests.ts';
 import { LiveGuests } from './liveGuests.ts';
 import { PendingTagManager } from './pendingTagManager.ts';
-import { type Precautions } from './precaution.ts';
+import type { Precautions } from './precaution.ts';
 import { previewRequest } from './previewRequest.ts';
 import { expiryTimeMs, RequestExpiry } from './requestExpiry.ts';
 import { journalFields, requireTarget } from './requestGuards.ts';

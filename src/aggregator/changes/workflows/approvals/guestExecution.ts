@@ -13,7 +13,7 @@ import { approvedStateOf, withReplicationJobs } from './approvedState.ts';
 import { RequestTakenOverError, type RequestTaskOptions } from './claimedRequest.ts';
 import { checkBeforeExecution } from './finalCheck.ts';
 import type { LiveGuest } from './guestSnapshot.ts';
-import { type PrecautionStep } from './precaution.ts';
+import type { PrecautionStep } from './precaution.ts';
 import { PrecautionTask } from './precautionTask.ts';
 import { readGuestJobs } from './replicaResult.ts';
 import { RequestTask } from './requestTask.ts';

@@ -4,8 +4,11 @@ import type { Effect } from '../../../../../contract/operate/effects.ts';
 import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../../pve/api/paths.ts';
-import { type NetworkAddress, networkAddressesOf } from '../../../../collect/guests/staticAddressIndex.ts';
-import { type GuestFacts } from '../../../facts/cluster/clusterFacts.ts';
+import {
+  type NetworkAddress,
+  networkAddressesOf,
+} from '../../../../collect/guestConfigs/staticAddressIndex.ts';
+import type { GuestFacts } from '../../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import type { EffectSubject } from '../guardEffects.ts';
 import { guardMessages as messages } from '../guardMessages.ts';

@@ -1,4 +1,4 @@
-import { type Clock } from '../../../base/clock.ts';
+import type { Clock } from '../../../base/clock.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import type { RawRow } from '../../../pve/values.ts';
