@@ -1,4 +1,3 @@
-import { groupBy } from '../../../base/groupBy.ts';
 import { dayMs } from '../../../base/units.ts';
 import { ownName } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
@@ -118,7 +117,6 @@ export function findMissing(reader: BackupReader, { guests, readAtMs }: SavedClu
     const guest = listed.get(row.vmid);
     const { lastSeenMs = readAtMs } = row;
     const timeline = reader.vmids.timelineOf(row.vmid);
-    // A guest that has been restored since still shows that its node has lost many at once.
     const isUnchanged =
       guest !== undefined &&
       periodAt(timeline).fromSeconds < toNodeSeconds(timeline, lastSeenMs) &&
@@ -127,25 +125,13 @@ export function findMissing(reader: BackupReader, { guests, readAtMs }: SavedClu
   });
 }
 
-/**
- * Returns the missing guests of each node that misses at least half of its guests, as after a reinstallation. Only a
- * majority is suspected of being lost, because a single configuration is usually removed by hand on purpose.
- */
+/** Returns the missing guests, which are suspected of being lost until their tasks and configurations have been read. */
 export function findVanished(reader: BackupReader, saved: SavedCluster): VanishedGuest[] {
-  const missing = new Set(findMissing(reader, saved));
-  if (missing.size === 0) return [];
-  const listed = new Set(reader.records.guests.map(({ vmid }) => vmid));
-  const expected = [...saved.guests.values()].filter(
-    ({ vmid, lastSeenMs = saved.readAtMs }) => !wasRemoved(reader, vmid, lastSeenMs),
-  );
-  return [...groupBy(expected, ({ node }) => node).values()].flatMap((rows) => {
-    const vanished = rows.filter((row) => missing.has(row));
-    if (2 * vanished.length < rows.length) return [];
-    const loss = 2 * vanished.length > rows.length ? 'suspected' : 'closed';
-    return vanished
-      .filter(({ vmid }) => loss === 'suspected' || !listed.has(vmid))
-      .map((row): VanishedGuest => ({ ...row, lastSeenMs: row.lastSeenMs ?? saved.readAtMs, loss }));
-  });
+  return findMissing(reader, saved).map((row) => ({
+    ...row,
+    lastSeenMs: row.lastSeenMs ?? saved.readAtMs,
+    loss: 'suspected',
+  }));
 }
 
 function offsetOf(reader: BackupReader, { node }: ClusterTask): number {

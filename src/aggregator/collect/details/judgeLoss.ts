@@ -11,6 +11,9 @@ import { explainMissingGuest } from '../inventory/explainAbsence.ts';
 import { canBeConfirmed } from '../vmids/userProofs.ts';
 import { periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 
+/** Covers the time between two saves of a guest's row. */
+const maxOverwriteGapSeconds = 180;
+
 /** What decides whether the vanished guests of a cluster are lost. */
 export interface LossEvidence {
   readonly reader: BackupReader;
@@ -50,7 +53,7 @@ export async function judgeLoss(
   if (holder !== undefined && holder.kind === row.kind) {
     const identity = await evidence.identityOf(holder);
     if (identity === null) return row.loss;
-    if (isSuccessor(row, { vmid, identity }, reader)) return null;
+    if (isSuccessor(row, { vmid, identity }, reader) || wasOverwritten(row, reader)) return null;
   }
   return (await isBack(row, evidence)) ? 'closed' : 'confirmed';
 }
@@ -65,6 +68,14 @@ export async function mayBeBack(
   if (holder === undefined || !canBeConfirmed(reader.vmids.timelineOf(vmid))) return false;
   const identity = await identityOf(holder);
   return identity !== null && relateRow(reader, row, { vmid, identity }) === 'unproven';
+}
+
+/** Whether a restore has replaced a guest on purpose. After a longer gap, the guest may have vanished first. */
+function wasOverwritten({ vmid, lastSeenMs }: VanishedGuest, reader: BackupReader): boolean {
+  const timeline = reader.vmids.timelineOf(vmid);
+  const seenSeconds = toNodeSeconds(timeline, lastSeenMs);
+  const { end } = periodAt(timeline, seenSeconds);
+  return end?.type === 'restored' && end.atSeconds - seenSeconds < maxOverwriteGapSeconds;
 }
 
 async function isBack(

@@ -83,7 +83,7 @@ export const guestKinds = {
   guestsLost: {
     name: 'Guests lost',
     description:
-      "More than half of a node's guests have vanished without being deleted, as after a reinstallation. The alarm lasts until each is back or is marked as not needed.",
+      'A guest has vanished without being deleted, as after a reinstallation. The alarm lasts until each is back or is marked as not needed.',
     severities: ['critical'],
     remedy: remedy.operation(
       'Attach the backup storage, and recover the guests. Mark the others as not needed.',

@@ -136,6 +136,12 @@ describe('lost guests', function () {
       );
     });
 
+  it('include a single guest, while the others of its node remain', async () => {
+    await open();
+    removeGuest(site.actualState, site.guest(101));
+    await expectLost(101);
+  });
+
   it('delay the all-clear while the tasks cannot be read', async () => {
     await open();
     await setPower(site, false, site.nodes, 120_000);
@@ -456,6 +462,16 @@ describe('lost guests', function () {
       await open({ guests: 1 });
       await perform(site, destroy(100));
       await create(100, 'other');
+      await expectQuiet();
+    });
+
+    it("overwritten with their own backup, or with another guest's", async () => {
+      await open();
+      for (const vmid of [100, 101]) {
+        await site.operatorApi.write('POST', `/nodes/sim-n01/qemu/${vmid}/status/stop`, {});
+        await site.run(30_000);
+        await restoreByHand(100, { vmid, force: 1 });
+      }
       await expectQuiet();
     });
 
