@@ -29,13 +29,12 @@ import { CertificateWatch } from './config/certificateWatch.ts';
 import { ClusterSet } from './config/clusterSet.ts';
 import { type ResolvedConfig, secretsOf } from './config/config.ts';
 import { createConfigReload, type ReloadResult } from './config/configReload.ts';
-import type { ClientFactory } from './config/createReaders.ts';
 import { StoredStateWatch } from './config/storedStateWatch.ts';
 import { type Aggregator, createAggregator } from './createAggregator.ts';
 import { combineVerifiers, createConfiguredKeys } from './identity/apiKeys.ts';
 import { Sessions } from './identity/sessions.ts';
 import { loadForStoredWork } from './loadForStoredWork.ts';
-import { openBackupServices } from './openBackupServices.ts';
+import { type BackupServicesInput, openBackupServices } from './openBackupServices.ts';
 import { openWriteServices, type WriteServicesOptions } from './openWriteServices.ts';
 import { BackendLog } from './plugin/backendLog.ts';
 import type { HostPolicy } from './serve/access/sameSite.ts';
@@ -49,6 +48,7 @@ import { demoteStoreOutageLogs } from './store/storeUnreachableError.ts';
 export interface OpenAggregatorOptions
   extends WriteServicesOptions,
     BackgroundOptions,
+    BackupServicesInput,
     Pick<AggregatorOptions, 'isDemo' | 'publicOrigin' | 'stragglerGraceMs' | 'maxWaitMs'> {
   /**
    * Secrets to redact from the journal and the caller's log. Credentials that NetBox sends are appended to this
@@ -58,8 +58,6 @@ export interface OpenAggregatorOptions
   readonly clock: Clock;
   /** Returns the accepted host names for a reloaded configuration. Default: they never change. */
   readonly hostPolicyOf?: (config: ResolvedConfig) => HostPolicy;
-  /** Default: clients that use the network. */
-  readonly clients?: ClientFactory;
   /**
    * Whether the code for changes, NetBox, MCP and OpenAPI is loaded on first use. Default: only in a bundle, because
    * the files of a checkout can change under a running process.
@@ -107,7 +105,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
         });
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = createScopedClock(store?.clock ?? options.clock);
-  const storedEvidence = (key: string) => store && storedEvidenceOf(store, key);
+  const records = store ?? input.inspectedStore ?? null;
+  const storedEvidence = (key: string) => records && storedEvidenceOf(records, key);
   const macs: FleetMacReader = new FleetMacReader({
     runs: store?.runs,
     clock,
@@ -182,7 +181,7 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
   const core: CoreServices = { config, store, writeServices, clusters, collector, clock, logger };
   const { suppressions, alarmService, storeWatch, cleaner } = await startAlarms(core, input);
   const alarms = alarmService.engine;
-  const backups = await openBackupServices(core, alarms, input.clients);
+  const backups = await openBackupServices(core, alarms, input);
   provideFinder(backups.lostGuests);
   const { history, runRetention } = startHistory(core);
   const evidence = new EvidenceService({

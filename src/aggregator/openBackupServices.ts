@@ -14,6 +14,7 @@ import type { MutableFleetCollector } from './collect/fleetCollector.ts';
 import { StorageMaps } from './collect/hardware/storageMaps.ts';
 import type { ResolvedConfig } from './config/config.ts';
 import { type ClientFactory, toBackupServerAccess } from './config/createReaders.ts';
+import type { InspectedRecords } from './store/inspectedRecords.ts';
 import { createMemoryBackupInventories } from './store/repositories/backupInventoryRepository.ts';
 import type { Store } from './store/store.ts';
 
@@ -23,6 +24,15 @@ export interface BackupServicesOptions {
   readonly collector: MutableFleetCollector;
   readonly clock: Clock;
   readonly logger: Logger;
+}
+
+export interface BackupServicesInput {
+  /** Default: clients that use the network. */
+  readonly clients?: ClientFactory;
+  /** Whether the process runs unattended. With a store, it then saves the guests while no client is connected. */
+  readonly isServer?: boolean;
+  /** What the store of another process knows about the guests. It is used instead of a store, and never changed. */
+  readonly inspectedStore?: InspectedRecords | undefined;
 }
 
 export interface BackupServices extends Disposable {
@@ -41,13 +51,13 @@ const loadTimeoutMs = 2_000;
 export async function openBackupServices(
   { config, store, collector, clock, logger }: BackupServicesOptions,
   alarms: AlarmEngine,
-  clients?: ClientFactory,
+  { clients, isServer = false, inspectedStore }: BackupServicesInput = {},
 ): Promise<BackupServices> {
   const { pollIntervalMs } = config;
   let { thresholds } = config;
   const storageLevels = () => thresholds.global.storage;
   const disposables = new DisposableStore();
-  const repository = store?.backupInventories ?? createMemoryBackupInventories();
+  const repository = (store ?? inspectedStore)?.backupInventories ?? createMemoryBackupInventories();
   const inventory = new BackupInventory(repository, clock);
   const loadSaved = async (cluster: string) => (await inventory.load(cluster, loadTimeoutMs))?.storages;
   const servers = disposables.add(
@@ -76,7 +86,7 @@ export async function openBackupServices(
       intervalMs: saveIntervalFactor * pollIntervalMs,
     }),
   );
-  if (config.history.saveGuestsAlways) disposables.add(collector.watch({ guestConfigs: true }));
+  if (store !== null && isServer) disposables.add(collector.watch({ guestConfigs: true }));
   const configure = (next: ResolvedConfig): Promise<void> => {
     thresholds = next.thresholds;
     return servers.configure(
@@ -85,7 +95,12 @@ export async function openBackupServices(
   };
   await configure(config);
   const clusterKeys = () => collector.readers.map(({ key }) => key);
-  const lostGuests = new LostGuestFinder({ sources, recoveries: store?.recoveries, clusterKeys, clock });
+  const lostGuests = new LostGuestFinder({
+    sources,
+    recoveries: (store ?? inspectedStore)?.recoveries,
+    clusterKeys,
+    clock,
+  });
   const servedStorages = new ServedStorageReader(collector, sources, clock);
   return { sources, lostGuests, servedStorages, configure, dispose: () => disposables.dispose() };
 }

@@ -91,6 +91,16 @@ export const backupMessages = defineMessages('cliBackup', {
   outputExists: '{file} already exists and was not overwritten. Choose another path or a directory.',
 });
 
+/** Help and output of the `create-store` command. */
+export const createStoreMessages = defineMessages('cliCreateStore', {
+  summary: 'start anew after the store was lost',
+  description:
+    'Creates an empty store in place of a missing one. Its keys, saved guests and history do not come back, so restore a backup if you have one. You do not need to stop the aggregator.',
+  exists: 'Nothing was changed, because there is a store at {location}. To start anew, move it away first.',
+  created:
+    'Created an empty store at {location}. Writes are off. Create a key with "proxbox-aggregator keys create".',
+});
+
 /** Options and errors of the commands that connect to a running aggregator. */
 export const serverConnectionMessages = defineMessages('cliServer', {
   urlOption: 'address of a running aggregator, such as http://127.0.0.1:8800 (default: PROXBOX_URL)',

@@ -3,6 +3,7 @@ import { checkMessages } from './check/checkMessages.ts';
 import { cliHelpMessages } from './cliHelpMessages.ts';
 import {
   backupMessages,
+  createStoreMessages,
   peopleMessages,
   renewMessages,
   testNotificationMessages,
@@ -125,6 +126,13 @@ export const subcommands: ReadonlyMap<string, Subcommand> = new Map<string, Subc
     {
       summary: backupMessages.summary,
       run: async (args) => (await import('./backupCommand.ts')).runBackupCommand(args),
+    },
+  ],
+  [
+    'create-store',
+    {
+      summary: createStoreMessages.summary,
+      run: async (args) => (await import('./createStoreCommand.ts')).runCreateStoreCommand(args),
     },
   ],
   [

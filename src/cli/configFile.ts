@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { type ResolvedConfig, resolveConfig } from '../aggregator/config/config.ts';
 import { ConfigError, parseConfig, parseConfigText } from '../aggregator/config/parseConfig.ts';
-import type { Store } from '../aggregator/store/store.ts';
+import type { ResolvedStore, Store } from '../aggregator/store/store.ts';
 import { decodeConfig } from '../base/decodeConfig.ts';
 import { plainText } from '../base/text.ts';
 import type { AggregatorConfig } from '../contract/config/aggregatorConfig.ts';
@@ -26,7 +26,16 @@ export function readConfigFile(file: string): AggregatorConfig {
 
 /** Returns a configuration with its secrets resolved from its `secretsFile` and the environment. */
 export function loadConfig(file: string, config: AggregatorConfig = readConfigFile(file)): ResolvedConfig {
-  return resolveConfig(config, { ...process.env, ...parseSecrets(readSecretsText(file, config)) });
+  const resolved = resolveConfig(config, { ...process.env, ...parseSecrets(readSecretsText(file, config)) });
+  const { store } = resolved;
+  return { ...resolved, store: store && { ...store, markerFiles: markerFilesOf(file, store) } };
+}
+
+/** The marker beside the configuration outlasts the store's volume. The other is for a configuration that is read-only. */
+function markerFilesOf(configFile: string, store: ResolvedStore): string[] {
+  const stateFolder = process.env.STATE_DIRECTORY?.split(':')[0];
+  const other = store.kind === 'sqlite' ? store.file : stateFolder && path.join(stateFolder, 'postgres');
+  return [configFile, ...(other ? [other] : [])].map((file) => path.resolve(`${file}.store-created`));
 }
 
 /** Returns a configuration that has only the store, so that the other secrets need not be available. */

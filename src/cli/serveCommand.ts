@@ -135,6 +135,7 @@ async function run(startOptions: StartOptions, isEmbedded: boolean): Promise<voi
     publicOrigin: hostPolicy.publicOrigin,
     hostPolicyOf,
     isDemo: startOptions.isDemo,
+    isServer: readConfig !== null,
     // The directories that systemd provides. With PrivateTmp, other processes cannot see files in /tmp.
     stateFolder: (process.env.STATE_DIRECTORY ?? process.env.RUNTIME_DIRECTORY)?.split(':')[0],
   });

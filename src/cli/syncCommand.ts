@@ -109,7 +109,7 @@ export async function runSync(args: SyncArguments, options: SyncCommandOptions):
   return withStore(
     config,
     ({ leases }) => syncWithDeadline(args, netbox, new SyncLocks(leases, clock), options),
-    'error',
+    { logLevel: 'error' },
   );
 }
 

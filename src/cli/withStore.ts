@@ -38,7 +38,10 @@ export function createCliLogger(
 export async function withStore<T>(
   config: ResolvedConfig,
   use: (store: Store) => Promise<T>,
-  logLevel: LogLevel = 'warn',
+  {
+    logLevel = 'warn',
+    startsAnew = false,
+  }: { readonly logLevel?: LogLevel; readonly startsAnew?: boolean } = {},
 ): Promise<T> {
   if (config.store === null) throw new CommandError(cliMessages.storeRequired());
   const secrets = secretsOf(config);
@@ -46,6 +49,7 @@ export async function withStore<T>(
     clock: systemClock,
     logger: createCliLogger(secrets, logLevel),
     secrets,
+    startsAnew,
     hadStrictApprovals: config.approvals.strict === true,
   });
   try {

@@ -35,7 +35,7 @@ export function startRemedies(
   return startWithStore(location, {
     simulation: { clusters: ['lab', 'prod', 'edge'], healthy: true },
     settings: {
-      history: { retentionDays: 3650, readAlways: true, saveGuestsAlways: true },
+      history: { retentionDays: 3650, readAlways: true },
       pollIntervalMs: 2000,
     },
     prepare,

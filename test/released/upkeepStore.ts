@@ -41,7 +41,7 @@ export function startUpkeep(
   return startWithStore(location, {
     simulation: { clusters: ['lab', 'edge'], healthy: true },
     settings: {
-      history: { retentionDays: 3650, readAlways: true, saveGuestsAlways: true },
+      history: { retentionDays: 3650, readAlways: true },
       pollIntervalMs: 2000,
     },
     async prepare(simulator) {

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { isStoreMissing } from '../../src/aggregator/store/missingStore.ts';
 import { openStore } from '../../src/aggregator/store/openStore.ts';
 import type { ResolvedStore } from '../../src/aggregator/store/store.ts';
+import { StoreHealth } from '../../src/aggregator/store/storeHealth.ts';
 import { storeMessages } from '../../src/aggregator/store/storeMessages.ts';
 import { nullLogger } from '../../src/base/logger.ts';
 import { messagePattern } from '../support/messagePattern.ts';
@@ -34,6 +37,21 @@ describeOnEngines('a missing store', (stores) => {
     assert.ok(location.kind === 'postgres' || !existsSync(location.file));
     await warningsOf(location);
     assert.deepEqual(await warningsOf({ ...location, mustExist: true }), []);
+  });
+
+  it('is created only once for a configuration, unless the user starts anew', async () => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'proxbox-marker-'));
+    const markerFiles = [path.join(folder, 'readOnly', 'marker'), path.join(folder, 'marker')];
+    await warningsOf({ ...(await stores.next()), markerFiles });
+    const lost = { ...(await stores.next()), markerFiles };
+    await assert.rejects(warningsOf(lost), isStoreMissing);
+    const options = { clock: stores.clock, logger: nullLogger, secrets: [] };
+    const waiting = await openStore(lost, { ...options, toleratesOutage: true });
+    assert.equal(await new StoreHealth(waiting, stores.clock, nullLogger).check(), 'absent');
+    await waiting.close();
+    await (await openStore(lost, { ...options, startsAnew: true })).close();
+    assert.deepEqual(await warningsOf(lost), []);
+    rmSync(folder, { recursive: true });
   });
 
   it('has the bootstrap secret next to it with SQLite', async () => {

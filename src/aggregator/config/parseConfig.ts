@@ -89,7 +89,11 @@ function withoutEmptySections(value: unknown): unknown {
 }
 
 /** The paths of keys that no longer have an effect. A file that has them still loads. */
-const removedKeys: readonly (readonly string[])[] = [['enforceNodeSafety'], ['guards']];
+const removedKeys: readonly (readonly string[])[] = [
+  ['enforceNodeSafety'],
+  ['guards'],
+  ['history', 'saveGuestsAlways'],
+];
 
 function withoutKey(value: unknown, [name, ...rest]: readonly string[]): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;

@@ -14,6 +14,7 @@ import type { StoreSchema } from './database/schema.ts';
 import { deferDatabase } from './deferredDatabase.ts';
 import { describePostgresUrl } from './describePostgresUrl.ts';
 import { findDamage } from './findDamage.ts';
+import { isStoreExpected, isStoreMissing, MissingStoreError, markStoreCreated } from './missingStore.ts';
 import { acknowledgementRepository } from './repositories/acknowledgementRepository.ts';
 import { alarmRepository } from './repositories/alarmRepository.ts';
 import { approvalRequestRepository } from './repositories/approvalRequestRepository.ts';
@@ -40,7 +41,6 @@ import { type RedactText, redactStoredTexts } from './schema/redactStoredTexts.t
 import { hasWritableDisk, isUnused } from './sqliteFile.ts';
 import type { ResolvedStore, Store, StoreOptions } from './store.ts';
 import { StoreClock } from './storeClock.ts';
-import { StoreError } from './storeError.ts';
 import { isStoreDamage, isStoreFailure, isStoreOutage } from './storeFailure.ts';
 import { storeMessages } from './storeMessages.ts';
 import { backUpBeforeUpgrade } from './upgradeBackup.ts';
@@ -48,8 +48,15 @@ import { backUpBeforeUpgrade } from './upgradeBackup.ts';
 /** Connects to the database, migrates it and creates the repositories. {@link openStore} loads this module lazily. */
 export async function openDatabase(
   config: ResolvedStore,
-  { clock: systemClock, logger, secrets, hadStrictApprovals = false, toleratesOutage = false }: StoreOptions,
+  options: StoreOptions,
 ): Promise<Omit<Store, 'processId'>> {
+  const {
+    clock: systemClock,
+    logger,
+    secrets,
+    hadStrictApprovals = false,
+    toleratesOutage = false,
+  } = options;
   const dialect = config.kind;
   const redact = (text: string): string => scrubComment(text, secrets);
   let connected: Kysely<StoreSchema>;
@@ -66,12 +73,13 @@ export async function openDatabase(
     if (event.level === 'error' && isStoreFailure(event.error)) queryFailed.fire();
   };
   const open = async (): Promise<Kysely<StoreSchema>> => {
+    const mustExist = options.startsAnew !== true && isStoreExpected(config);
     // Opening the file would create it.
-    if (config.kind === 'sqlite' && config.mustExist === true && !existsSync(config.file))
-      throw missingStoreError(config);
+    if (mustExist && file !== null && !existsSync(file)) throw new MissingStoreError(locationOf(config));
     const opened = await connect(config, { clock: systemClock, logger }, observe);
     try {
-      await prepare(opened, config, redact, { logger, secrets, hadStrictApprovals });
+      await prepare(opened, { ...config, mustExist }, redact, { logger, secrets, hadStrictApprovals });
+      markStoreCreated(config);
       connected = opened;
       await clock.sync();
       if (await resetIfRestored(opened, dialect, clock)) logger.warn(storeMessages.logRestored());
@@ -82,7 +90,7 @@ export async function openDatabase(
     }
   };
   const db = await open().catch((error: unknown) => {
-    if (!toleratesOutage || !isStoreOutage(error)) throw error;
+    if (!toleratesOutage || !(isStoreOutage(error) || isStoreMissing(error))) throw error;
     return deferDatabase({ dialect, open, error, clock: systemClock, logger });
   });
   connected = db;
@@ -146,7 +154,7 @@ async function prepare(
   { logger, secrets, hadStrictApprovals }: Pick<StoreOptions, 'logger' | 'secrets' | 'hadStrictApprovals'>,
 ): Promise<void> {
   const isNew = !(await hasTables(db));
-  if (isNew && config.mustExist === true) throw missingStoreError(config);
+  if (isNew && config.mustExist === true) throw new MissingStoreError(locationOf(config));
   if (!isNew) await backUpBeforeUpgrade(db, config, { logger, secrets });
   await migrate(db, config.kind, hadStrictApprovals);
   if (isNew) logger.warn(storeMessages.logCreated(), { location: locationOf(config) });
@@ -176,10 +184,6 @@ export function locationOf(config: ResolvedStore): string {
 export async function hasTables(db: Kysely<StoreSchema>): Promise<boolean> {
   const tables = await db.introspection.getTables();
   return tables.some(({ name }) => name === 'audit');
-}
-
-function missingStoreError(config: ResolvedStore): StoreError {
-  return new StoreError(storeMessages.missing({ location: locationOf(config) }));
 }
 
 /** Returns the current time of the PostgreSQL server, in epoch milliseconds. */

@@ -39,6 +39,8 @@ export type ResolvedStore = (
 ) & {
   /** Whether to fail instead of creating a new store. */
   readonly mustExist?: boolean;
+  /** The files that are written once the store exists. If any of them does, a missing store is not created. */
+  readonly markerFiles?: readonly string[];
   /** Where to back up the store before migrating it. */
   readonly upgradeBackupDir?: string;
 };
@@ -88,6 +90,8 @@ export interface Store extends IntentStore {
 }
 
 export interface StoreOptions {
+  /** Whether to create a missing store although there was one before. */
+  readonly startsAnew?: boolean;
   /** The system clock. */
   readonly clock: Clock;
   readonly logger: Logger;

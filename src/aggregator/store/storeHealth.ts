@@ -4,6 +4,7 @@ import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import type { StoreState } from '../../contract/http/metaRoutes.ts';
 import { IntegrityMonitor } from './integrityMonitor.ts';
+import { isStoreMissing } from './missingStore.ts';
 import type { Store } from './store.ts';
 import { isStoreUnreachable } from './storeUnreachableError.ts';
 
@@ -52,8 +53,9 @@ export class StoreHealth {
 
   /** Records that a request failed because of the store. The state stays unhealthy until a probe succeeds. */
   recordFailure(error: unknown): void {
-    this.#state =
-      this.#store.dialect === 'postgres' && isStoreUnreachable(error) ? 'unreachable' : 'unwritable';
+    const isUnreachable = this.#store.dialect === 'postgres' && isStoreUnreachable(error);
+    if (isStoreMissing(error)) this.#state = 'absent';
+    else this.#state = isUnreachable ? 'unreachable' : 'unwritable';
   }
 
   /** Returns the state of the store as of the last five seconds. Never rejects. */

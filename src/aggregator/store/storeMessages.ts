@@ -15,7 +15,9 @@ export const storeMessages = defineMessages('store', {
   postgresUntrusted:
     'Could not verify the certificate of PostgreSQL at {location} ({reason}). Use a host name that the certificate lists, and add sslmode=verify-full&sslrootcert=FILE to the connection string.',
   missing:
-    'No store was found at {location}. Check that the location is correct and the volume is mounted. The store is created on first start unless store.mustExist is set.',
+    'No store was found at {location}. Check the location, mount its volume, or restore a backup. To start anew without its keys, saved guests and history, run "proxbox-aggregator create-store --config FILE".',
+  marker:
+    'The store of the Proxbox aggregator has been created. If it is missing, the aggregator reports that.',
   sqliteFailed:
     'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it. If it is damaged, restore a backup.',
   sqliteUnsupported:
@@ -43,6 +45,11 @@ export const storeMessages = defineMessages('store', {
   unreachable: "The aggregator's store is unreachable",
   unwritable: "The aggregator's store does not accept writes",
   damaged: "The aggregator's store is corrupt",
+  absent: "The aggregator's store is missing",
+  absentExplanation:
+    'Lost guests, stored keys and silences are unknown. Monitoring and notifications continue, but changes are refused, and no heartbeat is sent.',
+  absentNextStep:
+    'Check the location of the store, mount its volume, or restore a backup. To start anew without its keys, saved guests and history, run "proxbox-aggregator create-store --config FILE".',
   damageExplanation:
     'Monitoring and notifications continue, but messages may be repeated. Requests that need the damaged data fail, and no heartbeat is sent.',
   damagedNextStep:

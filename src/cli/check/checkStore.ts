@@ -4,6 +4,7 @@ import type { ResolvedConfig } from '../../aggregator/config/config.ts';
 import { hasCurrentKey, listKeys, type StoredKey } from '../../aggregator/store/accounts/keyRepository.ts';
 import { listPeople, type Person } from '../../aggregator/store/accounts/personRepository.ts';
 import type { InspectedStore } from '../../aggregator/store/inspectStore.ts';
+import { isStoreExpected } from '../../aggregator/store/missingStore.ts';
 import { readSettings } from '../../aggregator/store/repositories/settingsRepository.ts';
 import type { ResolvedStore, Store } from '../../aggregator/store/store.ts';
 import { StoreError } from '../../aggregator/store/storeError.ts';
@@ -56,7 +57,7 @@ async function evaluateStore(store: ResolvedStore, inspectedStore: InspectedStor
   }
   switch (inspectedStore.schema) {
     case 'missing':
-      if (store.mustExist === true) return toCheck('failed', storeMessages.missing({ location }), null);
+      if (isStoreExpected(store)) return toCheck('failed', storeMessages.missing({ location }), null);
       return store.kind === 'sqlite' && !canCreate(location)
         ? toCheck('failed', checkMessages.storeNotCreatable({ location }), null)
         : toCheck('warning', checkMessages.storeMissing({ location }), false);

@@ -75,6 +75,7 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
     created.push(file);
   };
   let key: string;
+  let markers: string[] = [];
   try {
     create(files.secrets, formatSecrets(secrets));
     create(
@@ -90,16 +91,18 @@ export async function initialize(options: InitOptions, prompter: Prompter | null
     if (files.sqlite !== null) create(files.sqlite, '');
     const permissions = access === null ? initialPermissions : ownerPermissions;
     const firstKey = { actor, label: null, permissions, expiresAtMs: null };
+    const loaded = loadConfig(files.config);
+    markers = loaded.store?.markerFiles?.filter((file) => !existsSync(file)) ?? [];
     ({ key } = await withStore(
-      loadConfig(files.config),
+      loaded,
       async (store) => {
         await saveWrites(store, cluster.name, writes);
         return store.keys.bootstrap(null, firstKey, commandLineActor());
       },
-      'error',
+      { logLevel: 'error', startsAnew: true },
     ));
   } catch (error) {
-    for (const file of created) rmSync(file, { force: true });
+    for (const file of [...created, ...markers]) rmSync(file, { force: true });
     throw error;
   }
   printInfo(initMessages.created({ files: created.join(', ') }));

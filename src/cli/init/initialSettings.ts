@@ -5,5 +5,5 @@ export const initialPermissions = ['view', 'admin'] as const;
 
 /** The settings of a new configuration that differ from the defaults. */
 export const initialSettings = {
-  history: { runRetentionDays: 365, saveGuestsAlways: true },
+  history: { runRetentionDays: 365 },
 } as const;

@@ -1,16 +1,13 @@
-import { parseSavedInventory } from '../../aggregator/alarms/engine/ruleStates.ts';
-import { storeAlarm } from '../../aggregator/alarms/engine/storeAlarm.ts';
-import { savedStateSchema } from '../../aggregator/collect/savedState.ts';
+import { createMemoryAlarmStore } from '../../aggregator/alarms/engine/memoryAlarmStore.ts';
+import { RuleStates } from '../../aggregator/alarms/engine/ruleStates.ts';
 import type { ResolvedConfig } from '../../aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../aggregator/openAggregator.ts';
-import { isStoreDamage, isStoreOutage } from '../../aggregator/store/storeFailure.ts';
 import { delay, systemClock } from '../../base/clock.ts';
 import { nullLogger } from '../../base/logger.ts';
-import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
 import { ordinaryAlarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { summarizeCluster } from '../../domain/queries/fleetQueries.ts';
 import type { FleetData } from './fleetStatus.ts';
-import { readStoredState } from './storedState.ts';
+import { type StoredState, withStoredState } from './storedState.ts';
 
 /** Reads the clusters and evaluates their alarms for the `status` command, without a running aggregator. */
 
@@ -23,13 +20,12 @@ const stableRounds = 2;
  * Reads the clusters of a configuration and evaluates their alarms in this process. It sends no notification and does
  * not write to the store, so an aggregator can be running at the same time.
  */
-export async function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetData> {
-  const storeAlarms: FleetAlarm[] = [];
-  const { clusters, ruleStates, unwatchedClusters } = await readStoredState(config, (error) => {
-    const failure = config.store?.kind === 'sqlite' ? 'unwritable' : 'unreachable';
-    if (isStoreOutage(error))
-      storeAlarms.push(storeAlarm(isStoreDamage(error) ? 'damaged' : failure, systemClock.now()));
-  });
+export function readDirectly(config: ResolvedConfig, timeoutMs: number): Promise<FleetData> {
+  return withStoredState(config, (stored) => evaluate(config, stored, timeoutMs));
+}
+
+async function evaluate(config: ResolvedConfig, stored: StoredState, timeoutMs: number): Promise<FleetData> {
+  const { clusters, ruleStates = new Map(), records, failure, unwatchedClusters } = stored;
   const aggregator = await openAggregator({
     config: {
       ...config,
@@ -43,14 +39,18 @@ export async function readDirectly(config: ResolvedConfig, timeoutMs: number): P
     logger: nullLogger,
     random: Math.random,
     allowedHosts: [],
+    inspectedStore: records,
   });
   try {
-    for (const { name } of clusters) {
-      // Only the inventory is restored, which shows whether the token has lost access.
-      const inventory = parseSavedInventory(ruleStates.get(name));
-      aggregator.collector.restoreState(name, savedStateSchema.parse({ inventory }), systemClock.now());
-    }
-    aggregator.alarms.setServerAlarms('store', storeAlarms);
+    const states = new RuleStates({
+      collector: aggregator.collector,
+      engine: aggregator.alarms,
+      store: { ...createMemoryAlarmStore(), ruleStates: async () => ruleStates },
+      clock: systemClock,
+    });
+    await states.restore();
+    states.dispose();
+    aggregator.alarms.setServerAlarms('store', failure === undefined ? [] : [failure]);
     await readUntilStable(aggregator, systemClock.monotonicMs() + timeoutMs / 2);
     const alarms = await aggregator.alarms.read();
     const summaries = aggregator.alarms

@@ -5,8 +5,7 @@ export const statusMessages = defineMessages('cliStatus', {
   summary: 'print cluster status and alarms, with Nagios exit codes',
   description:
     'Prints the state of each cluster and all alarms, from a running aggregator or directly from Proxmox. Acknowledged alarms still affect the exit code.',
-  configOption:
-    'query the clusters in this configuration directly; alarms that depend on history are not raised',
+  configOption: 'query the clusters in this configuration directly, and read its store without changing it',
   clusterOption: 'report only this cluster (repeatable)',
   timeoutOption: 'report UNKNOWN after this time (default: {seconds})',
   exitCodes:
@@ -18,8 +17,9 @@ export const statusMessages = defineMessages('cliStatus', {
   notSupported: '{server} does not report alarms. Check the address, or upgrade the aggregator.',
   unknownCluster:
     'Cluster {cluster} was not found. Check the name and make sure the API key has access to the cluster.',
-  intentionallyOffListUnreadable:
-    'Could not load the list of nodes and storages that are marked as intentionally off. {reason}',
+  storeUnreadable: 'Lost guests are unknown, because the store could not be read. {reason}',
+  otherStoreVersion:
+    'Lost guests are unknown, because the store at {location} belongs to another version. Restart the aggregator with this version, or use --url.',
   noClusters: 'No clusters were found. Check the configuration and the cluster access of the API key.',
 
   totals:

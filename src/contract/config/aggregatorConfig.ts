@@ -55,7 +55,7 @@ export const storeConfigSchema = z
       .string()
       .min(1)
       .optional()
-      .describe('Path of a SQLite file, which is created if it does not exist.'),
+      .describe('Path of a SQLite file, which is created at the first start.'),
     postgres: z
       .string()
       .min(1)
@@ -66,7 +66,7 @@ export const storeConfigSchema = z
       .boolean()
       .optional()
       .describe(
-        'Fails at startup instead of creating a missing store. Use it for a volume that might not be mounted. Default: `false`.',
+        'Reports a missing store even at the first start. Use it if only the volume of the store is writable, as in a container. Default: `false`.',
       ),
   })
   .refine(
@@ -108,12 +108,6 @@ export const historyConfigSchema = lazyStrictObject(() => ({
     .boolean()
     .default(false)
     .describe('Polls the clusters even when no client is connected, so that the timeline has no gaps.'),
-  saveGuestsAlways: z
-    .boolean()
-    .optional()
-    .describe(
-      "Polls the clusters, with their guests' settings and backups, even when no client is connected, so that lost guests can be recovered. `init` sets it. Default: `false`.",
-    ),
 }));
 export type HistoryConfig = z.infer<typeof historyConfigSchema>;
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { openEnum } from '../schemas/lenient.ts';
 import { noParams, noQuery, route } from './routeDefinition.ts';
 
-const storeStates = ['ok', 'unwritable', 'unreachable', 'damaged', 'none'] as const;
+const storeStates = ['ok', 'unwritable', 'unreachable', 'damaged', 'absent', 'none'] as const;
 
 /** The store's state in `GET /health`. A read-only aggregator reports `none`. */
 export type StoreState = (typeof storeStates)[number];

@@ -215,7 +215,7 @@ apiKeys:
   it('points to --help only for invalid arguments', async () => {
     const file = configFile('noStore.yaml', {
       clusters: [],
-      store: { sqlite: join(folder, 'absent.db'), mustExist: true },
+      store: { sqlite: folder },
     });
     const storeFailure = await start(['--config', file]).ended;
     assert.equal(storeFailure.code, 2);

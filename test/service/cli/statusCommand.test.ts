@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { FleetStatus } from '../../../src/cli/status/fleetStatus.ts';
+import { removeGuest } from '../../../src/simulator/world/guestLifecycle.ts';
 import { runCommand } from '../../support/runCommand.ts';
 import { eventually, serviceKey } from '../harness.ts';
 import { startTwoClusters, type TwoClusterService } from '../recovery/twoClusterHarness.ts';
@@ -50,7 +51,7 @@ describe('the status command', function () {
     }
   });
 
-  it('respects a node that the store marks as intentionally off', async () => {
+  it('knows from the store that guests were running on a node that is marked as intentionally off', async () => {
     // Proxmox lists the node's guests as running for five more minutes, and a mark never hides guests that are down.
     await eventually(
       async () => {
@@ -64,7 +65,52 @@ describe('the status command', function () {
       name: node,
     });
     assert.equal(marked.status, 200, marked.text);
-    assert.equal(hasLostNode(await status([...configFile(), '--cluster', 'zebra'])), false);
+    for (const source of [['--url', service.url], configFile()])
+      assert.equal(hasLostNode(await status([...source, '--cluster', 'zebra'])), true);
+  });
+
+  it('reports the guests that the store knows as lost', async () => {
+    const isLost = async () =>
+      (await status([...configFile(), '--cluster', 'zebra'])).alarms.some(
+        ({ kind }) => kind === 'guestsLost',
+      );
+    const watch = service.opened.collector.watch({ guestConfigs: true });
+    await service.request(serviceKey, 'GET', '/fleet/backups');
+    assert.equal(await isLost(), false);
+    const { vmid } = service.unmanagedVms('zebra').find((guest) => guest.node !== node) ?? assert.fail();
+    const state = service.simulator.world.cluster('zebra').world;
+    service.simulator.world.command('zebra', () =>
+      removeGuest(state, state.guests.get(vmid) ?? assert.fail()),
+    );
+    await eventually(
+      () => service.request(serviceKey, 'GET', '/fleet/alarms'),
+      ({ text }) => text.includes('guestsLost'),
+    );
+    watch.dispose();
+    assert.equal(await isLost(), true);
+  });
+
+  it('reports a store that has vanished as critical, until the user starts anew', async () => {
+    const sqlite = path.join(folder, 'own.db');
+    const config = configFile({ store: { sqlite } });
+    const hasFailed = async () => (await status(config)).alarms.some(({ kind }) => kind === 'storeFailed');
+    assert.equal(await hasFailed(), false);
+    assert.equal((await runCommand(['keys', 'list', ...config])).code, 0);
+    assert.equal((await runCommand(['create-store', ...config])).code, 2);
+    rmSync(sqlite);
+    assert.equal((await runCommand(['keys', 'list', ...config])).code, 2);
+    assert.equal(await hasFailed(), true);
+    assert.equal((await runCommand(['create-store', ...config])).code, 0);
+    assert.equal(await hasFailed(), false);
+  });
+
+  it('loads a configuration with a setting that was removed', async () => {
+    const { error } = await status([
+      ...configFile({ history: { saveGuestsAlways: true } }),
+      '--cluster',
+      'zebra',
+    ]);
+    assert.ok(!error);
   });
 
   it('never passes a cluster that cannot be read', async () => {

@@ -78,7 +78,7 @@ describe('recovering many guests', function () {
   it('saves the guests without a client or a channel, and misses them although new guests have their VMIDs', async () => {
     site = new Site({ nodes: 1, guests: 2, storage: 'local-zfs' });
     site.config.notifications = undefined;
-    site.config.history = { saveGuestsAlways: true };
+    site.isServer = true;
     await site.start();
     await site.clock.advance(180_000);
     reinstall(site.actualState);

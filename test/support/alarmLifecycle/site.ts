@@ -68,6 +68,7 @@ export class Site extends SimulatedCluster {
   onDidStart: () => unknown = () => undefined;
   /** Whether new aggregators load changes on first use, as in a bundle. */
   loadsOnDemand = false;
+  isServer = false;
   /** Called for each message that {@link recordedChannel} receives. */
   onDidReceive: (events: readonly IncidentEvent[]) => void = () => undefined;
   /** Creates the random numbers of a new aggregator. */
@@ -163,6 +164,7 @@ export class Site extends SimulatedCluster {
       logger: this.logger,
       random: this.createRandom(),
       allowedHosts: null,
+      isServer: this.isServer,
       loadsOnDemand: this.loadsOnDemand,
       clients: {
         pve: ({ origin }) =>

@@ -3,7 +3,6 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import type { SavedNodeState } from '../../../domain/model/savedNodeState.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
-import type { SavedInventory } from '../../collect/inventory/inventory.ts';
 import { savedStateSchema } from '../../collect/savedState.ts';
 import type { AlarmStore } from '../../store/records/alarmStore.ts';
 import type { AlarmEngine } from './alarmEngine.ts';
@@ -39,11 +38,6 @@ const ruleStateSchema = z.object({
   nodes: z.record(z.string(), nodeStateSchema),
 });
 type RuleState = z.infer<typeof ruleStateSchema>;
-
-/** Returns the guests and storages that a stored rule state knows of, or `undefined` if it cannot be parsed. */
-export function parseSavedInventory(stored: unknown): SavedInventory | undefined {
-  return ruleStateSchema.safeParse(stored).data?.guests.inventory;
-}
 
 /**
  * An unchanged state is saved again after this long, because its timestamp records when it was last known to be valid.

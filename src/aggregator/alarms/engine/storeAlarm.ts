@@ -15,6 +15,13 @@ const intervalMs = 5_000;
 /** Longer than the timeout of `/health`, so that a busy database raises no alarm. */
 const probeTimeoutMs = 15_000;
 
+const explanations = {
+  unreachable: storeMessages.failureExplanation,
+  unwritable: storeMessages.failureExplanation,
+  damaged: storeMessages.damageExplanation,
+  absent: storeMessages.absentExplanation,
+};
+
 /** Returns the alarm for a store that cannot be used. */
 export function storeAlarm(state: Exclude<StoreState, 'ok' | 'none'>, sinceMs: number): FleetAlarm {
   return {
@@ -24,7 +31,7 @@ export function storeAlarm(state: Exclude<StoreState, 'ok' | 'none'>, sinceMs: n
     cluster: null,
     subject: 'store',
     summary: storeMessages[state](),
-    explanation: state === 'damaged' ? storeMessages.damageExplanation() : storeMessages.failureExplanation(),
+    explanation: explanations[state](),
     nextStep: storeMessages[`${state}NextStep`](),
     guests: [],
     sinceMs,

@@ -1,5 +1,6 @@
 import { parseJson } from '../../../base/parseJson.ts';
 import { cacheUntilChanged } from '../../store/changes/storeReader.ts';
+import type { InspectedRecords } from '../../store/inspectedRecords.ts';
 import {
   type GuestMove,
   originalsIn,
@@ -45,7 +46,7 @@ export interface StoredEvidence {
   newVolumes(): Promise<Map<number, NewVolumes>>;
 }
 
-type EvidenceStore = Pick<Store, 'changes' | 'recoveries' | 'restoreTests' | 'history' | 'backupInventories'>;
+type EvidenceStore = InspectedRecords & Partial<Pick<Store, 'changes'>>;
 
 const maxEvents = 200;
 const idPattern = /(?:[\da-f]{2}:){5}[\da-f]{2}|(?<=uuid=)[\da-f-]+/g;
@@ -54,6 +55,7 @@ const idPattern = /(?:[\da-f]{2}:){5}[\da-f]{2}|(?<=uuid=)[\da-f-]+/g;
 export function storedEvidenceOf(store: EvidenceStore, cluster: string): StoredEvidence {
   const { changes } = store;
   const live = liveEvidenceOf(store, cluster);
+  if (changes === undefined) return live;
   const recoveryTables = ['recoveries', 'intent_runs', 'intent_run_items'] as const;
   return {
     ...live,
