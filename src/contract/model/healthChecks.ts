@@ -208,6 +208,11 @@ export const healthChecksSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('The guests that have vanished without being deleted. Omitted if there are none.'),
+  dismissedGuests: z
+    .array(z.number())
+    .optional()
+    .catch(undefined)
+    .describe('The lost guests that were marked as not needed. Omitted if there are none.'),
   isLossCheckPending: z
     .boolean()
     .optional()

@@ -7,6 +7,7 @@ interface Condition {
   /** When the condition was first seen, in epoch milliseconds. */
   readonly sinceMs: number;
   readonly isRaised: boolean;
+  readonly kind: string;
 }
 
 /** Tracks how long each alarm's condition has lasted. Once raised, an alarm stays until its condition ends. */
@@ -30,15 +31,20 @@ export class AlarmDelays {
         previous?.isRaised === true ||
         this.isOngoing(alarm.id) ||
         due.hasReached(sinceMs + (alarm.delayMs ?? 0));
-      conditions.set(alarm.id, { sinceMs, isRaised });
+      conditions.set(alarm.id, { sinceMs, isRaised, kind: alarm.kind });
       if (!isRaised) return [];
       return alarm.delayMs === undefined ? alarm : { ...alarm, sinceMs: alarm.sinceMs ?? sinceMs };
     });
   }
 
-  /** Whether the condition of an alarm holds, but has not lasted long enough. */
-  isDelayed(clusterId: string, alarmId: string): boolean {
-    return this.#conditions.get(clusterId)?.get(alarmId)?.isRaised === false;
+  /** Whether the condition of an alarm, or of any alarm of these kinds, holds, but has not lasted long enough. */
+  isDelayed(clusterId: string, alarmId: string, kinds: readonly string[]): boolean {
+    const conditions = this.#conditions.get(clusterId) ?? new Map<string, Condition>();
+    if (conditions.get(alarmId)?.isRaised === false) return true;
+    return (
+      kinds.length > 0 &&
+      [...conditions.values()].some(({ kind, isRaised }) => !isRaised && kinds.includes(kind))
+    );
   }
 
   delete(clusterId: string): void {

@@ -62,6 +62,11 @@ export function isAlarmKind(kind: string): kind is AlarmKind {
   return Object.hasOwn(definitions, kind);
 }
 
+/** Returns the properties of any kind. The aggregator's own alarms and notices have none. */
+export function propertiesOf(kind: string): Partial<AlarmKindDefinition> {
+  return isAlarmKind(kind) ? definitions[kind] : {};
+}
+
 /** Returns the properties of a kind. */
 export function alarmKind(kind: AlarmKind): AlarmKindDefinition {
   return definitions[kind];

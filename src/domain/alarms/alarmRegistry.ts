@@ -8,7 +8,7 @@ import { advisoryAlarms } from './advisories/advisoryAlarms.ts';
 import { type Alarm, isRisk } from './alarm.ts';
 import { AlarmDelays } from './alarmDelays.ts';
 import { kindOfAlarmId } from './alarmIds.ts';
-import { alarmKind } from './alarmKinds.ts';
+import { alarmKind, propertiesOf } from './alarmKinds.ts';
 import { alarmMessages } from './alarmMessages.ts';
 import { sortAlarms, sortClusters } from './alarmOrder.ts';
 import { canBeHeadline, isListedAlarm } from './alarmProminence.ts';
@@ -104,9 +104,9 @@ export class AlarmRegistry {
     return this.#cache.get(clusterId)?.raised;
   }
 
-  /** Whether the condition of an alarm holds, but has not lasted long enough to raise it. */
+  /** Whether the condition of an alarm, or of a harm that it warns of, holds, but has not lasted long enough to raise it. */
   isDelayed(clusterId: string, alarmId: string): boolean {
-    return this.#delays.isDelayed(clusterId, alarmId);
+    return this.#delays.isDelayed(clusterId, alarmId, propertiesOf(kindOfAlarmId(alarmId) ?? '').harms ?? []);
   }
 
   /**

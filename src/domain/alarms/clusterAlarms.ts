@@ -16,7 +16,7 @@ import { checkAlarms } from './rules/checkAlarms.ts';
 import { connectivityAlarms } from './rules/connectivityAlarms.ts';
 import { disabledStorageAlarms } from './rules/disabledStorageAlarms.ts';
 import { diskAlarms } from './rules/diskAlarms.ts';
-import { exposedBackupAlarms } from './rules/exposedBackupAlarms.ts';
+import { exposedBackupAlarms, prunedBackupAlarms } from './rules/exposedBackupAlarms.ts';
 import { failedNodes } from './rules/failedNodes.ts';
 import { isLimitedByPool } from './rules/fullPools.ts';
 import { guestAlarms } from './rules/guestAlarms.ts';
@@ -48,6 +48,7 @@ const currentDataRules = [
   unhealthyNodeAlarms,
   lostGuestAlarms,
   exposedBackupAlarms,
+  prunedBackupAlarms,
   guestAlarms,
   storageAlarms,
   disabledStorageAlarms,

@@ -374,6 +374,11 @@ describe('recovering guests with their shared disks', function () {
     assert.equal((await start(site)).code, null);
   });
 
+  const outageEndsInHarm = () =>
+    site.sent
+      .filter(({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'nodeLost')
+      .map(({ harm }) => harm !== undefined);
+
   it('reports a node that rejoins without a reboot while its moved guest runs elsewhere', async () => {
     const duplicated = () =>
       site.aggregator.alarms
@@ -385,6 +390,7 @@ describe('recovering guests with their shared disks', function () {
     await finishRecovery(site, started);
     await perform(site, [reconnect(2), wait(3 * minuteMs)]);
     assert.deepEqual(duplicated(), [105]);
+    assert.deepEqual(outageEndsInHarm(), [true]);
     await perform(site, [crash(105), wait(2 * minuteMs)]);
     const { remedies = [] } = site.aggregator.alarms.all().find(({ kind }) => kind === 'guestStopped') ?? {};
     assert.notEqual(remedies.find(({ verb }) => verb === 'start')?.advice, undefined);
@@ -405,6 +411,7 @@ describe('recovering guests with their shared disks', function () {
       await site.run(10_000);
       assert.ok(site.aggregator.alarms.all().every(({ kind }) => kind !== 'guestDuplicated'));
     }
+    assert.deepEqual(outageEndsInHarm(), [false]);
   });
 
   it('restores the HA state if the node boots and rejoins while HA ignores the guest', async () => {

@@ -85,6 +85,22 @@ describe('what a recovery leaves behind', function () {
       assert.equal(alarmOf('originalReturned'), undefined);
     });
 
+    it('is not resolved while its copy waits to start after a reset of its node', async () => {
+      const { vmid } = site.guests.find(({ vmid }) => vmid > 102) ?? assert.fail();
+      site.guest(vmid).config.delete('onboot');
+      site.guest(vmid).onboot = false;
+      await setPower(site, false, ['sim-n03'], 60_000);
+      await setPower(site, true, ['sim-n03'], 200_000);
+      assert.deepEqual(remedies(), []);
+      const sent = site.sent.filter(({ incident }) => incident.alarm.kind === 'originalReturned');
+      assert.deepEqual(
+        sent.map(({ change }) => change),
+        ['started'],
+      );
+      await site.run(300_000);
+      assert.equal(alarmOf('originalReturned'), undefined);
+    });
+
     it('has the command that keeps it off as its remedy if its node fails again', async () => {
       await setPower(site, false, ['sim-n02'], 120_000);
       assert.deepEqual(remedies(), [bootOffCommand([{ kind: 'qemu', vmid: 101 }], 'sim-n02')]);

@@ -93,8 +93,8 @@ export class Trial {
   async expectNoAllClear(durationMs: number): Promise<void> {
     await this.#observe(durationMs, (visibility) => {
       const hasOtherAlarm = this.site.aggregator.alarms.all().some(({ severity }) => severity !== 'info');
-      const isAllClear = ({ isUnmonitored, remaining }: IncidentEvent) =>
-        !isUnmonitored && remaining.length === 0;
+      const isAllClear = ({ isUnmonitored, harm, remaining }: IncidentEvent) =>
+        !isUnmonitored && harm === undefined && remaining.length === 0;
       this.#assert(!this.#events('resolved').some(isAllClear), 'sent as resolved');
       this.#assert(this.#startCount > 0 || visibility !== 'absent' || hasOtherAlarm, 'ended');
     });

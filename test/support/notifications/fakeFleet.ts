@@ -63,6 +63,8 @@ export class FakeFleet {
   isIncomplete = false;
   /** The nodes that respond although they have an alarm. A node without one has returned, and responds too. */
   respondingNodes: readonly string[] = [];
+  /** The nodes that have restarted without a shutdown. */
+  restartedNodes: readonly string[] = [];
   removedCluster: string | null = null;
   requests: readonly PendingApprovalRequest[] = [];
   notices: readonly Notice[] = [];
@@ -119,12 +121,13 @@ export class FakeFleet {
       polling: {
         pollIntervalMs: () => 5_000,
         hasLeftBackupTarget: () => false,
-        hasLostGuest: () => false,
+        lostGuestsOf: () => [],
+        hasDismissedGuest: () => false,
         hasBootedSince: () => false,
         isOnlyIsolated: ({ id, kind, subject }) =>
           kind === 'nodeLost' &&
           (this.respondingNodes.includes(subject) || !alarms.all().some((alarm) => alarm.id === id)),
-        hasRestartedSince: () => false,
+        hasRestartedSince: (_cluster, node) => this.restartedNodes.includes(node),
         hasCluster: (key) => key !== this.removedCluster,
         clusters: () => clusters,
         isCutOff: () => false,

@@ -18,8 +18,10 @@ export interface AlarmView {
   hasCluster(key: string): boolean;
   /** Whether a guest of an ended alarm has left the backup job or storage that the alarm was about. */
   hasLeftBackupTarget(alarm: FleetAlarm): boolean;
-  /** Whether an ended alarm about backups or replication has a guest that was lost; `null` while that is being checked. */
-  hasLostGuest(alarm: FleetAlarm): boolean | null;
+  /** Returns the guests of an ended alarm that were lost; `null` while that is being checked. */
+  lostGuestsOf(alarm: FleetAlarm): FleetAlarm['guests'] | null;
+  /** Whether an ended alarm about lost guests has one that was marked as not needed. */
+  hasDismissedGuest(alarm: FleetAlarm): boolean;
   /** Whether a cluster has at least `minNodes` nodes, and none is known to have been up since before a time. */
   hasBootedSince(cluster: string, epochMs: number, minNodes: number): boolean;
   /** Whether a restart without a shutdown was detected since a time, for the node with this display name. */

@@ -31,15 +31,18 @@ export function createFleetPolling(
       const index = collector.backups(alarm.cluster ?? '')?.reader.index();
       return alarm.guests.some(({ vmid }) => index?.hasLeftTarget(vmid, target));
     },
-    hasLostGuest({ kind, cluster, guests }) {
+    lostGuestsOf({ kind, cluster, guests }) {
       const records = collector.records(cluster ?? '');
-      if (records === null || !isAlarmKind(kind)) return false;
-      if (!['backups', 'replication'].includes(alarmKind(kind).area)) return false;
+      if (records === null || !isAlarmKind(kind) || alarmKind(kind).namesFormerGuests) return [];
       const listed = new Set(records.guests.map(({ vmid }) => vmid));
       const missing = guests.filter(({ vmid }) => !listed.has(vmid));
       const { lostGuests = [], isLossCheckPending } = records.clusters[0]?.checks ?? {};
-      if (missing.some(({ vmid }) => lostGuests.some((lost) => lost.vmid === vmid))) return true;
-      return missing.length > 0 && isLossCheckPending ? null : false;
+      const lost = missing.filter(({ vmid }) => lostGuests.some((other) => other.vmid === vmid));
+      return lost.length === 0 && missing.length > 0 && isLossCheckPending ? null : lost;
+    },
+    hasDismissedGuest({ kind, cluster, guests }) {
+      const dismissed = collector.records(cluster ?? '')?.clusters[0]?.checks?.dismissedGuests ?? [];
+      return kind === 'guestsLost' && guests.some(({ vmid }) => dismissed.includes(vmid));
     },
     hasBootedSince(key, epochMs, minNodes) {
       const nodes = collector.records(key)?.nodes ?? [];

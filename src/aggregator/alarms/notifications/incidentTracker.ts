@@ -3,10 +3,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { isOutage } from '../../../domain/alarms/alarmCauses.ts';
-import {
-  backupIdWithoutStorage,
-  hasLeftItsJob,
-} from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { backupIdWithoutStorage } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { stableAfterMs } from '../../../domain/model/nodeDepartures.ts';
 import {
   type Incident,
@@ -20,6 +17,7 @@ import { AlarmRateLimit, limitedIntervalMs } from './alarmRateLimit.ts';
 import type { AlarmView } from './alarmView.ts';
 import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
+import { describeEnd } from './describeEnd.ts';
 import { HostFlaps, isBriefIsolation, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
 import { announcesEnd, isInterimStep, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import {
@@ -248,7 +246,7 @@ export class IncidentTracker {
         continue;
       if (this.#coldStarts.delays(alarm)) continue;
       if (incident.isOnlyMentioned && alarms.some((other) => this.#delaysAllClear(other, alarm))) continue;
-      const isConfirmed = this.#view.canConfirmEnd(alarm) && this.#view.hasLostGuest(alarm) !== null;
+      const isConfirmed = this.#view.canConfirmEnd(alarm) && this.#view.lostGuestsOf(alarm) !== null;
       if (!isConfirmed && before.get(key)?.state !== 'resolved') continue;
       const absentSinceMs = markPending(key, 'resolved');
       const delayMs = incident.isFlapping ? stableAfterMs : 0;
@@ -258,15 +256,8 @@ export class IncidentTracker {
     const ends = isGrouping
       ? related.selectEnds(ended, alarms, holds)
       : ended.map(({ incident }) => ({ incident, unfinished: [] }));
-    for (const { incident, unfinished } of ends) {
-      const { alarm } = incident;
-      const event = this.#resolve(incident, alarms, unfinished);
-      if (this.#view.hasLostGuest(alarm)) events.push({ ...event, isUnmonitored: true, hasLostGuest: true });
-      else if (hasLeftItsJob(alarm, alarms)) events.push({ ...event, isUnmonitored: true, hasNoJob: true });
-      else if (this.#view.hasLeftBackupTarget(alarm))
-        events.push({ ...event, isUnmonitored: true, hasLeftTarget: true });
-      else events.push(event);
-    }
+    for (const { incident, unfinished } of ends)
+      events.push(describeEnd(this.#resolve(incident, alarms, unfinished), alarms, this.#view));
     for (const { incident } of events) this.#pending.delete(incident.key);
     const alarmEvents = events
       .filter(({ change, incident }) => change !== 'resolved' || announcesEnd(incident.alarm, filter))
@@ -351,7 +342,7 @@ export class IncidentTracker {
     if (!notifyWhenUnreachable && this.#view.mayBeOffNetwork(alarm)) return { reason: 'unreachable' };
     if (incident === undefined) return 'started';
     if (isRelapse(alarm, incident)) return 'worsened';
-    const { severity, vmids } = incident.baseline;
+    const { severity, vmids } = this.#baselineOf(incident, alarm);
     // A message that an isolated node's guests are still running must not be the last one if they stop.
     const tracksGuests =
       escalatesOnNewGuests(alarm) || (alarm.kind === 'nodeLost' && incident.alarm.guests.length === 0);
@@ -364,6 +355,17 @@ export class IncidentTracker {
     // The rate limit has kept the incident open, so the alarm's return has no message.
     const hasReturned = alarm.sinceMs > (incident.announcedAtMs ?? alarm.sinceMs);
     return hasReturned && this.#rateLimit.isLimited(incident.key) ? { reason: 'rateLimit' } : null;
+  }
+
+  /** Returns what was announced. An incident from before 0.10.0 may lack its guests, which are then no news. */
+  #baselineOf(incident: Incident, current: FleetAlarm): Incident['baseline'] {
+    const { key, alarm, baseline } = incident;
+    if (baseline.vmids.length > 0 || !escalatesOnNewGuests(alarm)) return baseline;
+    const { guests } = alarm.guests.length === 0 && alarm.summary === current.summary ? current : alarm;
+    if (guests.length === 0) return baseline;
+    const completed = { ...baseline, vmids: guests.map(({ vmid }) => vmid) };
+    this.#ledger.setIncident(key, { ...incident, alarm: { ...alarm, guests }, baseline: completed });
+    return completed;
   }
 
   #isLoading({ cluster }: FleetAlarm, waitedMs: number): boolean {
@@ -424,8 +426,12 @@ export class IncidentTracker {
         ? this.#hostFlaps.isFlapping(alarm, nowMs)
         : previous?.isFlapping && !isRelapse(alarm, previous);
     const group = isGrouping ? (previous?.group ?? this.#related.groupOf(alarm)) : undefined;
+    // A missed outage has ended, so its node responds for another reason.
+    const wasIsolated =
+      this.#view.isOnlyIsolated(alarm) && this.#view.all().some(({ id }) => id === alarm.id);
     const incident: Incident = {
       ...toIncident(alarm, previous),
+      ...(wasIsolated && { wasIsolated }),
       announcedAtMs: this.#clock.now(),
       ...(previous?.sentAtMs !== undefined && { sentAtMs: previous.sentAtMs }),
       isUnconfirmed: true,

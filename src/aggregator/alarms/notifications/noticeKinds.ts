@@ -1,4 +1,5 @@
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { propertiesOf } from '../../../domain/alarms/alarmKinds.ts';
 import type { noticeKinds } from '../../../domain/alarms/kinds/serverKinds.ts';
 import { notificationTextMessages as messages } from './notificationTextMessages.ts';
 import { type ChannelFilter, tracksIncidents } from './resolveNotifications.ts';
@@ -58,7 +59,7 @@ export function announcesEnd(
   channel: Pick<ChannelFilter, 'type' | 'groupMessages'>,
 ): boolean {
   const isMisleading =
-    ['approvalWaiting', 'failoverDataLost', 'nodeReturned'].includes(alarm.kind) ||
+    ['approvalWaiting', 'failoverDataLost', 'backupsPruned', 'nodeReturned'].includes(alarm.kind) ||
     (alarm.kind === 'nodeRestarted' && channel.groupMessages === true);
   return !isSingleEvent(alarm) && (!isMisleading || tracksIncidents(channel));
 }
@@ -70,5 +71,5 @@ export function noticeEndText({ kind }: FleetAlarm): string | undefined {
 
 /** Returns whether an alarm reports data that its end does not bring back. */
 export function reportsLostData({ kind }: FleetAlarm): boolean {
-  return kind === 'replicaFailover' || kind === 'failoverDataLost';
+  return propertiesOf(kind).reportsLostData === true;
 }

@@ -1,7 +1,7 @@
 import type { DeliveryReason } from '../../../contract/alarms/notificationRoutes.ts';
 import { type AlarmSeverity, isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
-import { alarmKind, channelSettleTimeMs, isAlarmKind } from '../../../domain/alarms/alarmKinds.ts';
+import { channelSettleTimeMs, propertiesOf } from '../../../domain/alarms/alarmKinds.ts';
 import { isNoticeKind } from './noticeKinds.ts';
 
 /** Decides when an alarm is sent through a channel. */
@@ -40,17 +40,8 @@ export function hasSettled(kind: string, observedMs: number, ageMs: number): boo
 
 /** Whether to notify again when the alarm gains a guest. True for kinds in which each guest is a separate failure. */
 export function escalatesOnNewGuests({ kind }: FleetAlarm): boolean {
-  if (
-    [
-      'backupFailed',
-      'replicationFailed',
-      'replicationRemoved',
-      'replicaFailover',
-      'failoverDataLost',
-    ].includes(kind)
-  )
-    return true;
-  return isAlarmKind(kind) && alarmKind(kind).scope === 'guests';
+  const { scope, area = 'monitoring', isInformational = false } = propertiesOf(kind);
+  return scope === 'guests' || (['guests', 'backups', 'replication'].includes(area) && !isInformational);
 }
 
 /** Whether a channel gets an alarm. A channel for warnings gets every notice, including the clean end of a run. */

@@ -35,7 +35,8 @@ export interface FleetPolling
       | 'hasCluster'
       | 'hasBootedSince'
       | 'hasRestartedSince'
-      | 'hasLostGuest'
+      | 'lostGuestsOf'
+      | 'hasDismissedGuest'
       | 'isOnlyIsolated'
       | 'hasLeftBackupTarget'
       | 'pollIntervalMs'
@@ -111,7 +112,8 @@ export class NotificationService {
       isIncomplete: (key) => alarms.isIncomplete(key),
       hasRestartedSince: (...args) => polling.hasRestartedSince(...args),
       isOnlyIsolated: (alarm) => polling.isOnlyIsolated(alarm),
-      hasLostGuest: (alarm) => polling.hasLostGuest(alarm),
+      lostGuestsOf: (alarm) => polling.lostGuestsOf(alarm),
+      hasDismissedGuest: (alarm) => polling.hasDismissedGuest(alarm),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),
       hasBootedSince: (key, epochMs, minNodes) => polling.hasBootedSince(key, epochMs, minNodes),

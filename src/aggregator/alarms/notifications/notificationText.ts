@@ -39,7 +39,8 @@ export function notificationText(notification: Notification): NotificationText {
       ...others.flatMap((event) => ['', formatHeadline(event), ...detailLines(event)]),
     ]);
   const endTitle = events.some(
-    ({ isUnmonitored, incident }) => isUnmonitored || reportsLostData(incident.alarm),
+    ({ isUnmonitored, harm, incident }) =>
+      isUnmonitored || harm !== undefined || reportsLostData(incident.alarm),
   )
     ? messages.closedDigest
     : messages.resolvedDigest;
@@ -56,7 +57,7 @@ export function notificationText(notification: Notification): NotificationText {
 }
 
 /** Formats the affected guests of an alarm: "101 (web-1), 102 (db-1) and 3 more". */
-export function guestList({ guests }: FleetAlarm, maxNames = maxGuestNames): string {
+export function guestList({ guests }: Pick<FleetAlarm, 'guests'>, maxNames = maxGuestNames): string {
   return formatNameList(guests.map(alarmGuestLabel), maxNames);
 }
 
@@ -93,7 +94,7 @@ function formatTotals({ events, status }: Notification): string | null {
   const totals =
     related.findLast(({ offline }) => offline)?.offline ??
     offlineTotals(related.map(({ incident }) => incident.alarm));
-  if (kind !== 'nodeLost' || totals === undefined) return null;
+  if (kind !== 'nodeLost' || totals === undefined || first.harm !== undefined) return null;
   const { nodes, guestCount } = totals;
   const params = { count: nodes.length, nodes: formatNameList(nodes, 4) };
   return formatHeadline(
@@ -105,17 +106,18 @@ function formatTotals({ events, status }: Notification): string | null {
 }
 
 function formatHeadline(
-  { change, isUnmonitored, isEvidenceOnly, incident: { alarm } }: IncidentEvent,
-  summary = alarm.summary,
+  { change, isUnmonitored, isEvidenceOnly, harm, incident: { alarm } }: IncidentEvent,
+  summary = harm ?? alarm.summary,
 ): string {
   const { cluster } = alarm;
   const severity = messages[alarm.severity]();
   const ended = reportsLostData(alarm) ? messages.closed() : messages.resolved();
+  const closed = isUnmonitored ? messages.unmonitored() : ended;
   const label = {
     started: alarm.advisory === undefined ? severity : messages.advisory({ severity }),
     worsened: messages.worsened({ severity }),
     reminder: (isEvidenceOnly ? messages.evidence : messages.reminder)({ severity }),
-    resolved: isUnmonitored ? messages.unmonitored() : ended,
+    resolved: harm === undefined ? closed : messages.notPrevented(),
   }[change];
   return cluster === null
     ? messages.headline({ label, summary })
@@ -142,16 +144,19 @@ function changeLines({
   isUnmonitored,
   hasNoJob,
   hasLeftTarget,
-  hasLostGuest,
+  wasDismissed,
+  harm,
   restartedNodes,
   isRateLimited,
   incident,
 }: IncidentEvent): string[] {
   const { alarm, startedAtMs } = incident;
-  if (hasLostGuest) return [messages.lostGuestNote()];
+  if (harm !== undefined) return [messages.harmNote({ alarm: alarm.summary })];
+  if (wasDismissed) return [messages.dismissedNote()];
   if (hasLeftTarget) return [messages.leftTargetNote()];
   if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
-  if (change === 'resolved' && reportsLostData(alarm)) return [messages.dataNotRecovered()];
+  if (change === 'resolved' && reportsLostData(alarm))
+    return [alarm.kind === 'backupsPruned' ? messages.backupsNotRecovered() : messages.dataNotRecovered()];
   if (incident.isOnlyMentioned) return [messages.mentionEnded()];
   if (change === 'resolved')
     return [

@@ -7,6 +7,7 @@ export const notificationTextMessages = defineMessages('notificationText', {
   info: 'Info',
   resolved: 'Resolved',
   closed: 'Closed',
+  notPrevented: 'Not prevented',
   unmonitored: 'No longer monitored',
   worsened: '{severity} (worsened)',
   reminder: '{severity} (reminder)',
@@ -43,7 +44,11 @@ export const notificationTextMessages = defineMessages('notificationText', {
   mentionEnded: 'An earlier message listed this problem as ongoing. It has now ended.',
   leftTargetNote:
     'The problem was not fixed. At least one of its guests is not backed up by that job or to that storage anymore.',
-  lostGuestNote: 'The problem was not fixed. At least one of its guests has vanished without being deleted.',
+  guestsVanished: '{guests} vanished without being deleted',
+  nodeReset: '{node} was reset, which stopped its guests, and has rejoined',
+  harmNote: 'The alarm "{alarm}" has ended, but the problem was not repaired in time.',
+  dismissedNote: 'At least one of the guests was not recovered. It was marked as not needed.',
+  backupsNotRecovered: 'The alarm lasts for a day. The backups are still lost.',
   noJobNote: 'At least one of its guests is no longer in any enabled backup job, and will not be backed up.',
   unmonitoredNote:
     'The cluster was removed or renamed, or this channel no longer covers the alarm. The problem may still exist.',

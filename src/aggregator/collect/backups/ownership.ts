@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { exposedBackupsSchema } from '../../../contract/model/storage/exposedBackups.ts';
+import { exposedBackupsSchema, prunedBackupsSchema } from '../../../contract/model/storage/exposedBackups.ts';
 import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 
@@ -29,17 +29,34 @@ const seriesSchema = instanceSchema.extend({
 /** Consecutive backups of one guest under one VMID. */
 export type StraySeries = z.infer<typeof seriesSchema>;
 
+const exposureSchema = exposedBackupsSchema.extend({
+  /** What a later survey compares the storage with. */
+  seen: z
+    .object({
+      node: z.string(),
+      volids: z.array(z.string()),
+      /** The unprotected backups of the guest that has the VMID. The other guest's host may prune them in turn. */
+      ownVolids: z.array(z.string()),
+      /** The start of the last task that deleted a volume of this VMID from the storage. */
+      lastDeletionSeconds: z.number(),
+    })
+    .optional(),
+});
+/** Backups that a retention will remove. */
+export type Exposure = z.infer<typeof exposureSchema>;
+
 const ownershipSchema = z.object({
   restores: z.array(restoreSchema).catch([]),
   /** The guests that version 0.8.0 saw deleted on purpose. The ledger of the VMIDs starts with them. */
   deleted: z.array(instanceSchema.extend({ atSeconds: z.number() })).catch([]),
   /** Only the backups that their VMID does not explain. */
   series: z.array(seriesSchema).catch([]),
-  exposed: z.array(exposedBackupsSchema).catch([]),
+  exposed: z.array(exposureSchema).catch([]),
+  pruned: z.array(prunedBackupsSchema).catch([]),
 });
 export type Ownership = z.infer<typeof ownershipSchema>;
 
-export const noOwnership: Ownership = { restores: [], deleted: [], series: [], exposed: [] };
+export const noOwnership: Ownership = { restores: [], deleted: [], series: [], exposed: [], pruned: [] };
 
 /** Returns what the surveys of a cluster have stored. Rejects if the store fails. */
 export async function loadOwnership(

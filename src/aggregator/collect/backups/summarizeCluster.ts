@@ -127,7 +127,7 @@ export function summarizeCluster(backups: ClusterBackups, membership: JobMembers
   const tooOld = covered.filter(({ record }) => record.exceededAgeHours !== null);
   const formerMembers = new Set(membership.lost.map(({ vmid }) => vmid));
   const lostJobVmids = recentlyLostVmids(membership, index.sources.nowMs);
-  const exposed = inputs.reader.stored.ownership?.exposed ?? [];
+  const { exposed = [], pruned = [] } = inputs.reader.stored.ownership ?? {};
   const readFailure = findReadFailure(backups);
   const problems = [
     jobsProblem,
@@ -166,7 +166,8 @@ export function summarizeCluster(backups: ClusterBackups, membership: JobMembers
       .slice(0, maxUncoveredVmids)
       .sort((a, b) => a - b),
     ...(lostJobVmids.length > 0 && { lostJobVmids }),
-    ...(exposed.length > 0 && { exposed }),
+    ...(exposed.length > 0 && { exposed: exposed.map(({ seen: _, ...row }) => row) }),
+    ...(pruned.length > 0 && { pruned }),
     isComplete: inputs.jobs.isComplete,
     unknown: [...new Set(problems.flatMap((problem) => problem ?? []))],
   };

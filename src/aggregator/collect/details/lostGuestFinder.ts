@@ -76,9 +76,10 @@ export class LostGuestFinder {
     }
     let { guests } = await inventory.loadVanished(key);
     const open = guests.filter(({ loss }) => loss !== 'closed' && loss !== 'dismissed');
+    const dismissed = guests.flatMap(({ vmid, loss }) => (loss === 'dismissed' ? vmid : []));
     if (open.length === 0) {
       this.#identities.delete(key);
-      return { lost: [], hasSuspects: false };
+      return { lost: [], dismissed, hasSuspects: false };
     }
     const evidence: LossEvidence = {
       reader,
@@ -112,6 +113,7 @@ export class LostGuestFinder {
       });
     return {
       lost: lost.sort((a, b) => a.vmid - b.vmid),
+      dismissed,
       hasSuspects: guests.some(({ loss }) => loss === 'suspected'),
     };
   }

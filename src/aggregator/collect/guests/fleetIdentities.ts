@@ -28,6 +28,9 @@ export interface GuestPair {
   readonly mac: string;
 }
 
+/** How long a node may take to start its guests. */
+const bootMs = 5 * 60_000;
+
 /** Indexes the guests of all clusters by MAC address, from configurations that were read for any purpose. */
 export class FleetIdentities {
   readonly #recordsOf: (cluster: string) => FleetRecords | null;
@@ -106,6 +109,15 @@ export class FleetIdentities {
   wasLastRunning({ cluster, vmid }: FleetGuest): boolean | null {
     const status = this.#monitoredRecordsOf(cluster)?.guests.find((guest) => guest.vmid === vmid)?.status;
     return status === 'running' || status === 'stopped' ? status === 'running' : null;
+  }
+
+  /** Whether a guest's node is away, or has booted too recently to have started its guests. */
+  isInOutage({ cluster, vmid }: FleetGuest, nowMs: number): boolean {
+    const records = this.#monitoredRecordsOf(cluster);
+    const guest = records?.guests.find((other) => other.vmid === vmid);
+    const node = records?.nodes.find(({ name }) => name === guest?.node);
+    if (node === undefined) return false;
+    return node.online !== true || nowMs - Math.max(node.bootedAtMs ?? 0, node.returnedAtMs ?? 0) < bootMs;
   }
 
   #monitoredRecordsOf(cluster: string): FleetRecords | null {

@@ -19,6 +19,8 @@ type SavedLosses = z.infer<typeof savedLossesSchema>;
 /** The result of checking a cluster for lost guests. */
 export interface LossResult {
   readonly lost: LostGuestSummary[];
+  /** The VMIDs of the lost guests that were marked as not needed. */
+  readonly dismissed: number[];
   /** Whether further guests are missing for a reason that is not known yet. */
   readonly hasSuspects: boolean;
 }
@@ -34,6 +36,7 @@ export class LostGuestSubject implements Subject<SavedLosses> {
   readonly #context: SubjectContext;
   readonly #poller: KeyedPoller<LossResult>;
   #lost: LostGuestSummary[] = [];
+  #dismissed: number[] = [];
   #listed: FleetRecords['guests'] = [];
   #isPending = true;
   /** When the cluster began to respond, on the monotonic clock. */
@@ -85,6 +88,7 @@ export class LostGuestSubject implements Subject<SavedLosses> {
     // A running check may have read the store before.
     await this.readDue();
     this.#lost = this.#lost.filter(({ vmid }) => !vmids.includes(vmid));
+    this.#dismissed = [...new Set([...this.#dismissed, ...vmids])];
     this.#context.publishNow();
   }
 
@@ -96,6 +100,7 @@ export class LostGuestSubject implements Subject<SavedLosses> {
     if (this.check === null) return {};
     return {
       ...(this.#lost.length > 0 && { lostGuests: this.#lost }),
+      ...(this.#dismissed.length > 0 && { dismissedGuests: this.#dismissed }),
       ...(this.#isPending && { isLossCheckPending: true }),
     };
   }
@@ -112,9 +117,13 @@ export class LostGuestSubject implements Subject<SavedLosses> {
     const result = (await this.check?.(this.#context.get)) ?? null;
     if (result === null) return null;
     const isPending = this.#isPending && result.hasSuspects && result.lost.length === 0;
-    if (isPending !== this.#isPending || !deepEqual(result.lost, this.#lost)) {
+    if (
+      isPending !== this.#isPending ||
+      !deepEqual([result.lost, result.dismissed], [this.#lost, this.#dismissed])
+    ) {
       this.#isPending = isPending;
       this.#lost = result.lost;
+      this.#dismissed = result.dismissed;
       this.#context.changed();
     }
     return result;

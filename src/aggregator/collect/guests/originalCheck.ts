@@ -76,7 +76,7 @@ export class OriginalCheck implements BackgroundCheck {
     this.withUnknownCopy = returned
       .filter(
         ({ recovery, newVmid }) =>
-          this.#fleet.isRunning({ cluster: recovery.target, vmid: newVmid }) === null,
+          this.#fleet.isRunning({ cluster: recovery.target, vmid: newVmid }) !== true,
       )
       .map(({ vmid }) => vmid);
     return this.#settings.readDue([...this.#suspects.keys()]);
@@ -90,7 +90,10 @@ export class OriginalCheck implements BackgroundCheck {
   #isCopyIdle(original: RecoveredGuest): boolean {
     const copy = { cluster: original.recovery.target, vmid: original.newVmid };
     const isRunning = this.#fleet.isRunning(copy) ?? this.#fleet.wasLastRunning(copy);
-    return isRunning === null ? this.idleCopies.has(copyKeyOf(original)) : !isRunning;
+    // A copy that its node has taken down was not stopped on purpose, and may be about to start.
+    const isUnknown =
+      isRunning === null || (!isRunning && this.#fleet.isInOutage(copy, this.#options.clock.now()));
+    return isUnknown ? this.idleCopies.has(copyKeyOf(original)) : !isRunning;
   }
 
   /** Returns `null` if that is not known. */

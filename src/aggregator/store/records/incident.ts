@@ -29,6 +29,8 @@ export const incidentSchema = z.object({
   group: z.string().optional(),
   /** Set if its host keeps failing, so that it stays open until the host is stable. */
   isFlapping: z.boolean().optional(),
+  /** Set if its last message was about a node that had left its cluster, but still ran. */
+  wasIsolated: z.boolean().optional(),
   /** What the channel knows about an advisory. The record outlasts the advisory, which may return. */
   advisory: z
     .object({
@@ -66,8 +68,10 @@ export const incidentEventSchema = z.object({
   hasNoJob: z.boolean().optional(),
   /** Set instead of `hasNoJob` if the guest has left only the job or the storage that had the problem. */
   hasLeftTarget: z.boolean().optional(),
-  /** Set instead of either if a guest has vanished without being deleted. */
-  hasLostGuest: z.boolean().optional(),
+  /** Set instead of either if a lost guest was marked as not needed. */
+  wasDismissed: z.boolean().optional(),
+  /** For an alarm that has ended without a repair: the summary of the harm that has happened. */
+  harm: z.string().optional(),
   /** The lines of the alarm's evidence, if the channel has opted in. */
   evidence: z.array(z.string()).optional(),
   /** Set for a `reminder` that only brings the evidence, which was read after the alarm was sent. */
@@ -127,6 +131,7 @@ export function notificationStatus({ change }: IncidentEvent): Notification['sta
 
 /** Returns what determines the priority or color of a message. */
 export function notificationLevel({ status, events }: Notification): FleetAlarm['severity'] | 'resolved' {
+  if (events.some(({ harm }) => harm !== undefined)) return 'warning';
   if (events.some(({ isUnmonitored }) => isUnmonitored)) return 'info';
   return status === 'resolved' ? status : events[0].incident.alarm.severity;
 }

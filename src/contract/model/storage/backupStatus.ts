@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from '../../schemas/lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
-import { exposedBackupsSchema } from './exposedBackups.ts';
+import { exposedBackupsSchema, prunedBackupsSchema } from './exposedBackups.ts';
 
 /** The backup jobs of a cluster, and whether they run as scheduled. Times are epoch milliseconds. */
 
@@ -170,6 +170,11 @@ export const backupStatusSchema = lazyObject(() => ({
     .describe(
       "Other guests' backups that will be pruned because their VMID is used again. Absent if there are none.",
     ),
+  pruned: z
+    .array(prunedBackupsSchema)
+    .optional()
+    .catch(undefined)
+    .describe('Such backups that have recently been removed. Absent if there are none.'),
   lostJobVmids: z
     .array(z.number())
     .optional()

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { dayMs } from '../../../base/units.ts';
 import { unprovenSchema } from './backupAvailability.ts';
 
 /** Another guest's backups that will be pruned, because a job backs up the guest that has their VMID now. */
@@ -14,3 +15,15 @@ export const exposedBackupsSchema = z.object({
   unproven: unprovenSchema,
 });
 export type ExposedBackups = z.infer<typeof exposedBackupsSchema>;
+
+/** How long removed backups are reported. */
+export const prunedReportMs = dayMs;
+
+/** Backups that a retention has removed, because it counted them with those of another guest. */
+export const prunedBackupsSchema = exposedBackupsSchema
+  .pick({ vmid: true, kind: true, name: true, storage: true })
+  .extend({
+    count: z.number().describe('How many backups were removed.'),
+    atMs: z.number().describe('When that was noticed.'),
+  });
+export type PrunedBackups = z.infer<typeof prunedBackupsSchema>;

@@ -62,6 +62,7 @@ export const backupKinds = {
       },
     },
     ...dataProtectionProblem,
+    harms: ['backupFailed'],
   },
   backupMissed: {
     name: 'Backup missed',
@@ -88,6 +89,23 @@ export const backupKinds = {
     order: 305,
     outageRole: 'independent',
     inputs: backupJobInputs,
+    ...dataProtectionProblem,
+    harms: ['backupsPruned'],
+    namesFormerGuests: true,
+  },
+  backupsPruned: {
+    name: 'Needed backups removed',
+    shortLabel: 'Backups removed',
+    description:
+      'In the last 24 hours, a retention has removed backups that were at risk because two guests share a VMID.',
+    severities: ['warning'],
+    remedy: remedy.step('Protect the remaining backups, and look for a copy of the removed ones.'),
+    area: 'backups',
+    order: 304,
+    outageRole: 'independent',
+    inputs: backupJobInputs,
+    reportsLostData: true,
+    namesFormerGuests: true,
     ...dataProtectionProblem,
   },
   backupMissing: {

@@ -91,6 +91,7 @@ export const cephKinds = {
     isRisk: true,
     isUrgentWarning: true,
     notification: { kind: 'capacity', settleMs: 30_000 },
+    harms: ['cephBlocked'],
   },
   cephNoRedundancy: {
     name: 'Ceph without redundancy',

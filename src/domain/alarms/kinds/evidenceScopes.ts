@@ -125,6 +125,7 @@ const scopes: Readonly<Record<Exclude<AlarmKind, AdvisoryKind>, EvidenceScope | 
   backupStalled: null,
   backupMissed: null,
   backupsExposed: null,
+  backupsPruned: null,
   backupMissing: null,
   backupTooOld: null,
   backupJobLost: null,

@@ -94,6 +94,7 @@ export const guestKinds = {
     inputs: { sections: ['status', 'resources'], isKnown: wereLossesChecked },
     scope: 'guests',
     notification: { kind: 'resource', settleMs: 0 },
+    namesFormerGuests: true,
   },
   guestDuplicated: {
     name: 'Duplicate guest',

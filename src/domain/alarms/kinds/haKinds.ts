@@ -47,6 +47,7 @@ export const haKinds = {
     scope: 'cluster',
     notification: { kind: 'quorum', settleMs: 15_000 },
     channelSettleMs: 0,
+    harms: ['guestDuplicated'],
   },
   resourceError: {
     name: 'HA resource in error state',

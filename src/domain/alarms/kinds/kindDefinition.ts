@@ -125,6 +125,15 @@ export interface AlarmKindDefinition extends ProblemDescription {
   readonly inputs: AlarmInputs;
   /** The kinds that replace it when its fault gets worse. Channels get no all-clear while one of them names its guests. */
   readonly worsensInto?: readonly string[];
+  /**
+   * The kinds that report the harm that it warns of. If one of them has been raised for its guests when it ends,
+   * channels get that harm instead of an all-clear. A lost guest is a harm for every kind.
+   */
+  readonly harms?: readonly string[];
+  /** The alarm reports data that its end does not bring back. */
+  readonly reportsLostData?: boolean;
+  /** The alarm's guests no longer have their VMIDs, which other guests may have now. */
+  readonly namesFormerGuests?: boolean;
   /** The kind that its guests have during a repair by hand. That causes no new message while this incident is open. */
   readonly duringRepair?: string;
   /** The alarm has no impact yet, and matters only if something else fails. */

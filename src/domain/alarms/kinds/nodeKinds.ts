@@ -39,6 +39,7 @@ export const nodeKinds = {
     hasGuestsDown: true,
     notification: { kind: 'node', settleMs: 5_000 },
     channelSettleMs: 0,
+    harms: ['guestDuplicated'],
   },
   nodeFailing: {
     name: 'Node failing',

@@ -141,6 +141,7 @@ export const replicationKinds = {
     outageRole: 'independent',
     inputs: jobListInputs,
     ...dataProtectionProblem,
+    reportsLostData: true,
   },
   // A node runs its jobs one after another, and one message should cover them all.
   failoverDataLost: {
@@ -156,5 +157,6 @@ export const replicationKinds = {
     inputs: jobListInputs,
     notification: { kind: 'backup', settleMs: 90_000 },
     channelSettleMs: 90_000,
+    reportsLostData: true,
   },
 } as const satisfies AlarmKindDefinitions;

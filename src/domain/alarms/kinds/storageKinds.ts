@@ -82,6 +82,7 @@ export const storageKinds = {
     inputs: diskInputs(showsPoolState),
     ...storageProblem,
     escalates: true,
+    harms: ['storageUnavailable'],
   },
   thinMetadataFull: {
     name: 'Thin pool metadata full',
@@ -98,6 +99,7 @@ export const storageKinds = {
     },
     ...storageProblem,
     escalates: true,
+    harms: ['storageUnavailable'],
   },
   storageFull: {
     name: 'Storage full',
@@ -121,6 +123,7 @@ export const storageKinds = {
     escalates: true,
     isUrgentWarning: true,
     notification: { kind: 'capacity', settleMs: 15_000 },
+    harms: ['storageUnavailable'],
   },
   storageUnavailable: {
     name: 'Storage offline',
@@ -226,6 +229,7 @@ export const storageKinds = {
     }),
     ...storageProblem,
     escalates: true,
+    harms: ['storageUnavailable'],
   },
   systemDiskFull: {
     name: 'System disk full',

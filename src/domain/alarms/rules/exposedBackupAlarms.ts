@@ -2,9 +2,10 @@ import { formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import type { ExposedBackups } from '../../../contract/model/storage/exposedBackups.ts';
+import { type ExposedBackups, prunedReportMs } from '../../../contract/model/storage/exposedBackups.ts';
+import { nameText } from '../../text/labels.ts';
 import { presetButton, rootButton } from '../../text/operationButtons.ts';
-import { type Alarm, clusterAlarm } from '../alarm.ts';
+import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
 import { confirmGuestButtons } from './confirmGuestButtons.ts';
@@ -30,6 +31,7 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
       icon: 'archive',
       condition: messages.condition.message({ storage, guests: formatNameList(rows.map(guestLabel), 2) }),
       explanation: joinSentences(...rows.slice(0, maxExplained).flatMap(explain)),
+      ...aboutGuests({ source, entry }, rows),
       nextStep: joinSentences(
         rows.every(({ unproven }) => unproven) ? messages.unprovenNextStep() : messages.nextStep(),
         ids.size > 1 ? messages.repeatAsRoot() : null,
@@ -46,6 +48,48 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
             ],
     });
   });
+}
+
+/** Returns one alarm for each storage on which a retention has recently removed such backups. */
+export function prunedBackupAlarms({ source, entry, due }: AlarmContext): Alarm[] {
+  const localMs = (atMs: number): number => source.toLocalTime(entry.connection.id, atMs);
+  const pruned = (entry.record.backups?.pruned ?? []).filter(
+    ({ atMs }) => !due.hasReached(localMs(atMs) + prunedReportMs),
+  );
+  return [...groupBy(pruned, ({ storage }) => storage)].map(([storage, rows]) =>
+    clusterAlarm(entry, {
+      kind: 'backupsPruned',
+      id: alarmIdOf('backupsPruned', entry.id, storage),
+      tone: 'warn',
+      icon: 'archive',
+      sinceMs: localMs(Math.max(...rows.map(({ atMs }) => atMs))),
+      condition: messages.pruned.message({
+        storage,
+        count: rows.reduce((sum, { count }) => sum + count, 0),
+        guests: formatNameList([...new Set(rows.map(guestLabel))], 2),
+      }),
+      explanation: messages.prunedExplanation(),
+      nextStep: messages.prunedNextStep(),
+      ...aboutGuests({ source, entry }, rows),
+    }),
+  );
+}
+
+/** Names the guests in the backups, not those that have their VMIDs now. */
+function aboutGuests(
+  { source, entry }: Pick<AlarmContext, 'source' | 'entry'>,
+  rows: readonly Pick<ExposedBackups, 'vmid' | 'kind' | 'name'>[],
+) {
+  const guests = [...new Map(rows.map((row) => [row.vmid, row])).values()]
+    .sort((a, b) => a.vmid - b.vmid)
+    .map(
+      (row): AlarmGuest => ({
+        id: source.guestId(entry.id, row.vmid),
+        label: guestLabel(row),
+        name: nameText(row.name ?? String(row.vmid)),
+      }),
+    );
+  return { guests, headlineIncludesGuest: true, textIncludesAllGuests: rows.length <= 2 };
 }
 
 function explain(row: ExposedBackups): string[] {

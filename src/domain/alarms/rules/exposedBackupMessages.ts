@@ -15,6 +15,11 @@ export const exposedBackupMessages = defineMessages('exposedBackups', {
     'The job {job} backs it up, so a prune job of the backup server would remove the old backups.',
   unprovenNextStep: 'Unless it is the same guest, protect the backups before the job runs.',
   repeatAsRoot: 'A command for root covers one VMID, so request the next one until this alarm ends.',
+  pruned: '{count} {count:backup|backups} of {guests} removed from {storage}',
+  prunedExplanation:
+    'A retention goes by VMID, so it has counted the backups of different guests together. The removed backups are lost.',
+  prunedNextStep:
+    'Protect the remaining backups, and look for copies on other storages. If another host uses the same VMID, give each host its own directory or namespace, and back up the guest again.',
   nextStep:
     'Protect the backups before the job runs, or delete them with Free Space if they are not needed. If another host uses the same VMID, take its guest out of its job, or give each host its own directory or namespace.',
 });

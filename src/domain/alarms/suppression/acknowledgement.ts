@@ -1,5 +1,6 @@
 import { type AlarmSeverity, isAtLeast } from '../../../contract/model/alarms/alarmSeverity.ts';
 import { baseAlarmId } from '../../../contract/model/alarms/suppressionScope.ts';
+import { kindOfAlarmId } from '../alarmIds.ts';
 
 /** Defines an alarm acknowledgment, and checks whether it still applies. */
 
@@ -36,6 +37,8 @@ export function isCoveredByAcknowledgement<Guest>(
       : baseAlarmId(acknowledged.id) === baseAlarmId(current.id) &&
         isAtLeast(acknowledged.severity, current.severity);
   if (!isSameAlarm) return false;
+  // Before 0.10.0, this alarm named no guests.
+  if (acknowledged.guests.length === 0 && kindOfAlarmId(current.id) === 'backupsExposed') return true;
   const guests = new Set(acknowledged.guests);
   return current.guests.every((guest) => guests.has(guest));
 }

@@ -11,6 +11,7 @@ import {
   deleteBackups,
   destroy,
   hourMs,
+  minuteMs,
   operate,
   powerOff,
   renameAndMigrate,
@@ -40,6 +41,11 @@ const reuseVmid =
     await admin[fate](vmid);
     await admin.create('qemu', vmid, 'test');
   };
+
+const pruneBackups =
+  (vmid: number): Step =>
+  (site) =>
+    guestLives(site).backUp(vmid, { remove: 1, 'prune-backups': 'keep-last=1' });
 
 /** Runs the job on the second node only. */
 const runOnNode =
@@ -120,6 +126,16 @@ export const backupScenarios: ScenariosOf<typeof backupKinds> = {
         if (backup) backup.isProtected = true;
     },
     removal: (site) => guestLives(site).destroy(300),
+  },
+  backupsPruned: {
+    harmless: [reuseVmid(301, 'destroy'), wait(2 * minuteMs), pruneBackups(301)],
+    fault: [reuseVmid(300, 'lose'), wait(2 * minuteMs), pruneBackups(300)],
+    evidence: ['storageContent', 'backupJobs'],
+    move: (site) => guestLives(site).rename(300, 'renamed'),
+    worse: outages,
+    recovery: skipTime(dayMs),
+    removal: 'It reports an event, and ends only with time.',
+    restageAfterMs: 12 * hourMs,
   },
   backupMissing: {
     ...aboutVm,

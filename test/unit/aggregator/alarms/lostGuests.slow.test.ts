@@ -131,8 +131,8 @@ describe('lost guests', function () {
       assert.deepEqual(
         site.sent
           .filter(({ change, incident }) => change === 'resolved' && incident.alarm.kind === 'backupFailed')
-          .map(({ isUnmonitored, hasLostGuest }) => [isUnmonitored, hasLostGuest]),
-        [[isLost, isLost]],
+          .map(({ isUnmonitored, harm }) => [isUnmonitored, harm?.includes('101')]),
+        [[undefined, isLost]],
       );
     });
 
@@ -141,6 +141,17 @@ describe('lost guests', function () {
     removeGuest(site.actualState, site.guest(101));
     await expectLost(101);
   });
+
+  for (const isRecovered of [true, false])
+    it(`are ${isRecovered ? 'resolved by a recovery' : 'not resolved by marking them as not needed'}`, async () => {
+      await open();
+      await lose();
+      await expectLost(100, 101, 102);
+      await (isRecovered ? recover(site, inPlace) : site.request('POST', dismissals, {}));
+      await expectLost();
+      const end = site.sent.findLast(({ incident }) => incident.alarm.kind === 'guestsLost');
+      assert.deepEqual([end?.change, end?.isUnmonitored === true], ['resolved', !isRecovered]);
+    });
 
   it('delay the all-clear while the tasks cannot be read', async () => {
     await open();

@@ -5,6 +5,7 @@ import type { FleetAlarm } from '../../../../src/contract/model/alarms/fleetAlar
 import type { GuestBackups } from '../../../../src/contract/model/guests/guestFacts.ts';
 import type { FleetBackups } from '../../../../src/contract/model/storage/backupCoverage.ts';
 import { type BackupList, ownerVmidOf, withFormerBackups } from '../../../../src/contract/operate/restore.ts';
+import { sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { addBackupServers, pullWithout } from '../../../support/alarmLifecycle/backupServerSteps.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
@@ -110,6 +111,70 @@ describe('the owners of backups', () => {
       assert.equal(await isRaised(), false);
     });
   }
+
+  describe('that are at risk', () => {
+    const sent = (kind: string) => site.sent.filter(({ incident }) => incident.alarm.kind === kind);
+    const backups = () => site.actualState.volumes.listByGuest(300).filter(({ backup }) => backup);
+    beforeEach(async () => {
+      await open('lxc');
+      admin.lose(300);
+      admin.loseTaskLogs();
+      await admin.create('lxc', 300, 'test');
+      await admin.backUp(300);
+      addJob();
+      assert.equal(await isRaised(), true);
+    });
+    async function expectEnd(lostName: string | null): Promise<void> {
+      assert.equal(await isRaised(), false);
+      const [loss] = sent('backupsPruned');
+      assert.deepEqual(
+        loss?.incident.alarm.guests.map(({ name }) => name),
+        lostName === null ? undefined : [lostName],
+      );
+      const end = sent('backupsExposed').at(-1);
+      assert.deepEqual([end?.change, end?.harm], ['resolved', loss?.incident.alarm.summary]);
+    }
+
+    it('end in a reported loss if a retention removes them', async () => {
+      await admin.backUp(300, { remove: 1, 'prune-backups': 'keep-last=1' });
+      await expectEnd('wiki');
+    });
+
+    it("end in a reported loss if they are protected, and the present guest's only backup vanishes", async () => {
+      const own = backups().at(-1) ?? assert.fail();
+      for (const { backup } of backups()) if (backup) backup.isProtected = true;
+      site.actualState.volumes.free(own);
+      await expectEnd('test');
+    });
+
+    it('are resolved if they are protected before the retention runs', async () => {
+      await operate(site, [{ verb: 'protect_backups', vmid: 300, options: { storage: 'pbs' } }]);
+      await admin.backUp(300, { remove: 1, 'prune-backups': 'keep-last=1' });
+      await expectEnd(null);
+    });
+
+    it('are resolved if a user deletes them', async () => {
+      for (const { volid } of backups().slice(0, 2)) {
+        await site.operatorApi[sendDestroy](
+          `/nodes/sim-n01/storage/pbs/content/${encodeURIComponent(volid)}`,
+        );
+        await site.run(5_000);
+      }
+      await expectEnd(null);
+    });
+
+    it('announce a further guest', async () => {
+      await admin.create('lxc', 301, 'files');
+      await admin.backUp(301);
+      admin.lose(301);
+      await admin.create('lxc', 301, 'other');
+      await isRaised();
+      assert.deepEqual(
+        sent('backupsExposed').map(({ incident }) => incident.alarm.guests.map(({ vmid }) => vmid)),
+        [[300], [300, 301]],
+      );
+    });
+  });
 
   it("protects the newest backup, and reports the others, at the storage's limit", async () => {
     await open('lxc');

@@ -134,6 +134,13 @@ export class TaskHistory {
     return this.#timelines;
   }
 
+  /** Returns when single volumes of a VMID were deleted from a storage, newest first. A retention starts no such task. */
+  volumeDeletionsSeconds(vmid: number, storage: string): number[] {
+    return this.#tasks.flatMap(({ type, id, startSeconds }) =>
+      type === 'imgdel' && id === `${vmid}@${storage}` ? startSeconds : [],
+    );
+  }
+
   /** Returns the period of the guest that has a VMID, or the time since it has been free. */
   currentPeriodOf(vmid: number): Period {
     return periodAt(this.#timelines.of(vmid));

@@ -2,7 +2,7 @@ import type { Clock } from '../../../../base/clock.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { SingleFlight } from '../../../../base/singleFlight.ts';
 import { hourMs, minuteMs } from '../../../../base/units.ts';
-import type { ExposedBackups } from '../../../../contract/model/storage/exposedBackups.ts';
+import { prunedReportMs } from '../../../../contract/model/storage/exposedBackups.ts';
 import { unlistedVmids } from '../../../../contract/model/unlistedObjects.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
@@ -10,7 +10,7 @@ import type { BackupReader } from '../../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../../collect/backups/backupRecords.ts';
 import type { OwnerSurveyor } from '../../../collect/backups/backupTracker.ts';
 import { jobDefinition } from '../../../collect/backups/jobDefinition.ts';
-import type { Ownership, RestoreRecord, StraySeries } from '../../../collect/backups/ownership.ts';
+import type { Exposure, Ownership, RestoreRecord, StraySeries } from '../../../collect/backups/ownership.ts';
 import { clusterProblem } from '../../../collect/details/knownBackups.ts';
 import { isBeingCreated } from '../../../collect/tasks/lifecycleTasks.ts';
 import { periodAt, restoreOf } from '../../../collect/vmids/vmidTimeline.ts';
@@ -25,6 +25,7 @@ import {
   type OpenQuestions,
   type StrayBackups,
 } from './findOpenQuestions.ts';
+import { findPrunedBackups } from './findPrunedBackups.ts';
 import { readExposure } from './readExposure.ts';
 import { readRestoreRecord } from './readRestoreRecord.ts';
 import { readSeries } from './readSeries.ts';
@@ -137,7 +138,7 @@ export class OwnerSurvey implements OwnerSurveyor {
     const owners = new BackupOwners(probe, reader.onlineNodes[0] ?? '');
     const series = await this.#readSeries(owners, questions, known, reader);
     const current = { ...known, restores, series };
-    const exposed: ExposedBackups[] = [];
+    const exposed: Exposure[] = [];
     for (const reused of questions.reused)
       exposed.push(
         ...((await orNull(readExposure(probe, owners, current, reused))) ??
@@ -150,10 +151,35 @@ export class OwnerSurvey implements OwnerSurveyor {
         !questions.reused.some(({ vmid }) => vmid === row.vmid)
       )
         exposed.push(row);
+    const outcome = await this.#withPruned(probe, owners, known, exposed);
     // A new series can show that two guests with the same IDs existed side by side.
     if (series.length > known.series.length && series.some(({ owner }) => owner)) this.#repeatIn(0);
-    if (exposed.length > 0) this.#repeatIn(repeatsMs.open);
-    await reader.stored.setOwnership({ ...current, exposed });
+    if (outcome.exposed.length > 0) this.#repeatIn(repeatsMs.open);
+    await reader.stored.setOwnership({ ...current, ...outcome });
+  }
+
+  /** Compares the storages with the earlier exposures. One that cannot be compared stays, because its backups may be gone. */
+  async #withPruned(
+    probe: ClusterProbe,
+    owners: BackupOwners,
+    known: Ownership,
+    current: readonly Exposure[],
+  ): Promise<Pick<Ownership, 'exposed' | 'pruned'>> {
+    const atMs = this.#clock.now();
+    const exposed = [...current];
+    const pruned = known.pruned.filter((row) => atMs - row.atMs < prunedReportMs);
+    const found = new Set<string>();
+    for (const before of known.exposed.filter((row) => !current.includes(row))) {
+      const rows = await orNull(findPrunedBackups(probe, owners, before));
+      if (rows === null && !current.some((row) => keyOf(row) === keyOf(before))) exposed.push(before);
+      for (const row of rows ?? []) {
+        // Each exposure of a VMID finds the loss of its present guest.
+        const key = JSON.stringify(row);
+        if (!found.has(key)) pruned.push({ ...row, atMs });
+        found.add(key);
+      }
+    }
+    return { exposed, pruned };
   }
 
   async #readRestores(
@@ -200,7 +226,7 @@ export class OwnerSurvey implements OwnerSurveyor {
       );
   }
 
-  #keepExposure({ exposed }: Ownership, vmid: number): ExposedBackups[] {
+  #keepExposure({ exposed }: Ownership, vmid: number): Exposure[] {
     this.#repeatIn(hourMs);
     return exposed.filter((row) => row.vmid === vmid);
   }

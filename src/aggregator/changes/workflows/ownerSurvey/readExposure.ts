@@ -1,9 +1,8 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { redactText } from '../../../../base/redact.ts';
-import type { ExposedBackups } from '../../../../contract/model/storage/exposedBackups.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
-import type { Ownership } from '../../../collect/backups/ownership.ts';
+import type { Exposure, Ownership } from '../../../collect/backups/ownership.ts';
 import { canBeConfirmed } from '../../../collect/vmids/userProofs.ts';
 import { readRetention } from '../../checks/guards/backups/jobRetention.ts';
 import { listEndangered } from '../../checks/guards/backups/listEndangered.ts';
@@ -18,7 +17,7 @@ export async function readExposure(
   owners: BackupOwners,
   known: Ownership,
   { vmid, jobs: ids, untilSeconds }: ReusedVmid,
-): Promise<ExposedBackups[] | null> {
+): Promise<Exposure[] | null> {
   const [facts, jobs, storages] = await Promise.all([
     probe.facts(),
     probe.backupJobs(),
@@ -27,7 +26,7 @@ export async function readExposure(
   const listed = facts.guests.get(vmid);
   if (jobs === null || storages === null || listed?.node == null) return null;
   const guest = { ...listed, node: listed.node };
-  const exposed: ExposedBackups[] = [];
+  const exposed: Exposure[] = [];
   for (const job of jobs.filter(({ id, dumpdir }) => ids.includes(id) && !dumpdir)) {
     const node = listingNodeOf(facts, job, guest);
     const storage = job.storage ?? (await pveApi.backupDefaults.read(probe.api, { node })).storage ?? 'local';
@@ -40,17 +39,23 @@ export async function readExposure(
       (storages.some(({ name, type }) => name === storage && type === 'pbs') &&
         (await probe.api.isPrunedByServer?.(storage)) !== false);
     if (!mayPrune || exposed.some((row) => row.storage === storage)) continue;
-    const { backups, hasDoubt } = await listEndangered({ probe, owners, known, untilSeconds }, guest, {
-      node,
-      storage,
-    });
+    const { backups, ownVolids, hasDoubt } = await listEndangered(
+      { probe, owners, known, untilSeconds },
+      guest,
+      {
+        node,
+        storage,
+      },
+    );
     if (
       hasDoubt &&
       backups.length === 0 &&
       known.exposed.some((row) => row.vmid === vmid && row.storage === storage)
     )
       return null;
-    const canConfirm = canBeConfirmed((await owners.readTasks()).timelines.of(vmid));
+    const tasks = await owners.readTasks();
+    const canConfirm = canBeConfirmed(tasks.timelines.of(vmid));
+    const [lastDeletionSeconds = 0] = tasks.volumeDeletionsSeconds(vmid, storage);
     for (const own of groupBy(backups, ({ name, isUnproven }) => `${isUnproven} ${name}`).values()) {
       const { name = null, isUnproven } = own[0] ?? {};
       const isLost = own.some((backup) => backup.isLost);
@@ -63,6 +68,7 @@ export async function readExposure(
         count: own.length,
         isLost,
         isJobPruning,
+        seen: { node, volids: own.map(({ volid }) => volid), ownVolids, lastDeletionSeconds },
         ...(isUnproven && { unproven: { canConfirm } }),
       });
     }

@@ -29,6 +29,9 @@ export function webhookBody(notification: Notification) {
   const unmonitored = events
     .filter(({ isUnmonitored }) => isUnmonitored)
     .map(({ incident }) => incident.alarm.id);
+  const harms = events.flatMap(({ harm, incident }) =>
+    harm === undefined ? [] : { id: incident.alarm.id, summary: harm },
+  );
   return {
     status,
     text: truncateWithLink(
@@ -41,6 +44,7 @@ export function webhookBody(notification: Notification) {
     url: notificationLink(notification),
     alarms: events.map(({ incident }) => incident.alarm),
     ...(unmonitored.length > 0 && { unmonitored }),
+    ...(harms.length > 0 && { harms }),
   };
 }
 

@@ -42,18 +42,21 @@ export async function listEndangered(
   { probe, owners, known, includesClaimed = false, untilSeconds = Number.POSITIVE_INFINITY }: Search,
   guest: Omit<JobGuest, 'pool'>,
   location: { readonly node: string; readonly storage: string },
-): Promise<{ backups: EndangeredBackup[]; hasDoubt: boolean }> {
+): Promise<{ backups: EndangeredBackup[]; ownVolids: string[]; hasDoubt: boolean }> {
   const { vmid, kind } = guest;
   const tasks = await owners.readTasks();
   const timeline = tasks.timelines.of(vmid);
   const backups: EndangeredBackup[] = [];
+  const ownVolids: string[] = [];
   let hasDoubt = false;
-  for (const { volid, ctime } of await listPrunable(probe, { ...location, vmid })) {
+  for (const { volid, ctime, isPrunable } of await listBackupsOfVmid(probe, { ...location, vmid })) {
+    if (!isPrunable) continue;
     hasDoubt ||= ctime === null;
-    if (ctime === null || ctime > untilSeconds || parseBackupName(volid)?.kind !== kind) continue;
+    if (ctime === null || parseBackupName(volid)?.kind !== kind) continue;
     const knownIdentity = findSeries(known.series, { volid, ctime })?.identity;
     const backup = { volid, vmid, kind, ctime, knownIdentity, listedOn: location.node };
-    const relation = await owners.relate(backup, guest);
+    const relation = ctime > untilSeconds ? 'same' : await owners.relate(backup, guest);
+    if (relation === 'same') ownVolids.push(volid);
     if (relation === 'same' || (relation === 'other' && (await owners.isOfDeletedTwin(backup)))) continue;
     const [identity, [owner]] = await Promise.all([owners.identityIn(backup), owners.trace(backup)]);
     const isLost = owner?.state === 'lost' && owner.isOwn;
@@ -73,7 +76,7 @@ export async function listEndangered(
         name: identity?.name ?? (isLost ? owner.name : null),
       });
   }
-  return { backups: backups.sort((a, b) => b.ctime - a.ctime), hasDoubt };
+  return { backups: backups.sort((a, b) => b.ctime - a.ctime), ownVolids, hasDoubt };
 }
 
 /** A deletion here says nothing about the guest of another host, whose backup the logs lack. */
@@ -98,8 +101,14 @@ function needsOldBackups(
   return state === 'lost' ? !isDismissed : vmid === formerVmid || !hasOwnBackup;
 }
 
-/** A token that may only watch gets an empty list of backups, but it gets the preview of a retention. */
-async function listPrunable(probe: ClusterProbe, query: { node: string; storage: string; vmid: number }) {
+/**
+ * Returns the backups of a VMID on a storage. A token that may only watch gets an empty list of backups, but it gets the
+ * preview of a retention. Rejects with `HttpFailure`.
+ */
+export async function listBackupsOfVmid(
+  probe: ClusterProbe,
+  query: { node: string; storage: string; vmid: number },
+): Promise<{ volid: string; ctime: number | null; isPrunable: boolean }[]> {
   const { api } = probe;
   const permissions = await probe.privileges();
   if (permissions !== null && canSeeBackups(permissions, query.storage, query.vmid)) {
@@ -108,12 +117,20 @@ async function listPrunable(probe: ClusterProbe, query: { node: string; storage:
       { ...query, content: 'backup' },
       backupReadTimeoutMs,
     );
-    return volumes.filter((volume) => volume.protected !== true && standardEnding.test(volume.volid));
+    return volumes.map(({ volid, ctime, protected: isProtected }) => ({
+      volid,
+      ctime,
+      isPrunable: isProtected !== true && standardEnding.test(volid),
+    }));
   }
   const marks = await pveApi.prunePreview.readAll(
     api,
     { ...query, 'prune-backups': 'keep-last=1' },
     backupReadTimeoutMs,
   );
-  return marks.filter(({ mark }) => mark === 'keep' || mark === 'remove');
+  return marks.map(({ volid, ctime, mark }) => ({
+    volid,
+    ctime,
+    isPrunable: mark === 'keep' || mark === 'remove',
+  }));
 }
