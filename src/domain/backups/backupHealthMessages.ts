@@ -9,7 +9,7 @@ export const backupHealthMessages = defineMessages('backupHealth', {
   awaitingFirst: 'Awaits first backup',
   unknown: 'Not checked',
   onlyCopy: 'A usable copy is on {place}.',
-  noJob: 'The guest is not in an enabled backup job.',
+  noJob: 'The guest is not in an enabled backup job that writes to a storage.',
   tooOld: 'The last backup is older than the configured limit.',
   sharedHardware:
     'Its backups are on the same pool or server as {storage}, so one failure would destroy both. Back it up to other hardware.',

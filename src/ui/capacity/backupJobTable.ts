@@ -62,7 +62,7 @@ function jobRow(model: FleetModel, entry: ClusterEntry, job: BackupJob, isAllClu
   );
   const canEdit = supportsRetention(model.permissions(entry.connection.id)) && !job.isRootOnly;
   const name = nameText(job.comment || job.id);
-  const storage = job.storage === null ? messages.defaultStorage() : nameText(job.storage);
+  const storage = nameText(job.directory ?? job.storage ?? messages.defaultStorage());
   return {
     id: `${entry.id} ${job.id}`,
     tone: state.tone,

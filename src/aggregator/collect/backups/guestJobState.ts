@@ -42,6 +42,8 @@ export interface JobStateInputs {
 
 /** A job's state for one guest, and when its missed run was due. */
 export interface GuestJobState extends GuestBackupJob {
+  /** The result of the job's own runs. `state` also counts other backups to its storage, which protect the guest too. */
+  readonly ownState: GuestBackupJob['state'];
   readonly missedAtMs: number | null;
   /** Whether the run was missed because Proxmox defers a job while its previous run is active. */
   readonly isOverrunning?: boolean;
@@ -65,6 +67,8 @@ export class JobEvaluator {
   readonly #errors = new Map<number, string>();
   /** The errors of failed tasks whose guests are unknown, by node. */
   readonly #nodeErrors = new Map<string, string>();
+  /** The VMIDs and nodes of those failures whose task was, or may have been, a run of this job. */
+  readonly #ownFailures = new Set<number | string>();
   /** Caches the schedule check by node and last run, because schedules are slow to evaluate. */
   readonly #verdicts = new Map<string, Verdict>();
 
@@ -79,10 +83,13 @@ export class JobEvaluator {
       if (run !== undefined) this.#lastRuns.set(node, run);
     }
     this.lastRunMs = latest([...this.#lastRuns.values()].map(({ startMs }) => startMs));
-    for (const { hasFailed, storage, guests, node, status } of failures) {
+    for (const { upid, hasFailed, storage, guests, node, status } of failures) {
       if (!hasFailed || !mayBeSameStorage(storage ?? null, job.storage)) continue;
       if (guests === null) this.#nodeErrors.set(node, status ?? '');
       for (const { vmid, reason } of guests ?? []) this.#errors.set(vmid, reason);
+      const run = index.sources.history.runsOn(node).find((candidate) => candidate.upid === upid);
+      if (run?.log != null && !index.jobsOf(run).includes(job)) continue;
+      for (const subject of guests?.map(({ vmid }) => vmid) ?? [node]) this.#ownFailures.add(subject);
     }
   }
 
@@ -96,6 +103,7 @@ export class JobEvaluator {
     const verdict = this.#verdict(guest.vmid, node, lastRunMs);
     const presence = this.#presence(guest.vmid);
     const isMissing = presence === 'missing' && ['ok', 'running', 'unknown'].includes(verdict.state);
+    const result: Verdict = isMissing ? { state: 'missing' } : verdict;
     return {
       id,
       schedule,
@@ -105,8 +113,25 @@ export class JobEvaluator {
       presence,
       reason: null,
       missedAtMs: null,
-      ...(isMissing ? { state: 'missing' } : verdict),
+      ...result,
+      ownState: this.#ownState(guest.vmid, node, result, lastSuccessMs),
     };
+  }
+
+  #ownState(
+    vmid: number,
+    node: string,
+    { state, missedAtMs }: Verdict,
+    lastSuccessMs: number | null,
+  ): Verdict['state'] {
+    if (state !== 'ok' && state !== 'failed') return state;
+    const run = this.#lastRuns.get(node);
+    if (this.#ownFailures.has(vmid) || this.#ownFailures.has(node)) return 'failed';
+    if (missedAtMs != null) return 'missed';
+    if (run?.endMs === null) return 'running';
+    const hasFailed = run?.log?.failed.has(vmid) === true && run.startMs > (lastSuccessMs ?? 0);
+    if (hasFailed && !this.#inputs.index.isNewerThan(vmid, run)) return 'failed';
+    return lastSuccessMs === null ? 'notRun' : 'ok';
   }
 
   #presence(vmid: number): BackupPresence | null {

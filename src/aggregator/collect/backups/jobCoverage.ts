@@ -77,7 +77,15 @@ export class ClusterJobs {
     const exceededAgeHours = this.#isTooOld(guest, lastSuccessMs) ? this.inputs.maxAgeHoursOf(guest) : null;
     const commonFields = { jobs, lastSuccessMs, exceededAgeHours };
     const state = worstState(jobs);
-    if (state === null || state === 'disabled')
+    // Proxmox neither lists nor restores the backups in a directory that is no storage.
+    const hasOnlyDirectories = index.enabledJobs.every(
+      (job) => job.dumpdir != null || !selectsGuest(job, guest),
+    );
+    if (
+      state === null ||
+      state === 'disabled' ||
+      (hasOnlyDirectories && ['ok', 'running', 'notRun'].includes(state))
+    )
       return {
         ...commonFields,
         state: this.selectionProblem === null ? 'noJob' : 'unknown',

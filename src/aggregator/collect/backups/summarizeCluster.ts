@@ -192,7 +192,9 @@ function summarizeJob(
   const { id, comment, schedule, storage, isEnabled, isTurnedOff, node, selection, mode, dumpdir } = job;
   const missed = guests.filter(({ missedAtMs }) => missedAtMs !== null);
   // A guest that was added after the last run does not change the state of the job.
-  const guestsWithResult = guests.filter(({ state }) => state !== 'notRun');
+  const guestsWithResult = guests.flatMap(({ ownState }) =>
+    ownState === 'notRun' ? [] : { state: ownState },
+  );
   const presences = new Set(guests.map(({ presence }) => presence));
   const testCopyCount = guests.filter(({ isCopy }) => isCopy).length;
   const idleState =
@@ -207,7 +209,7 @@ function summarizeJob(
     ...(node !== null && { node }),
     ...(selection.pool !== null && { pool: selection.pool }),
     ...((mode === 'stop' || mode === 'suspend') && { mode }),
-    ...(dumpdir != null && { isRootOnly: true }),
+    ...(dumpdir != null && { isRootOnly: true, directory: dumpdir }),
     ...(isTurnedOff === true && {
       uncoveredVmids: guests
         .flatMap(({ vmid, hasNoJob }) => (hasNoJob ? vmid : []))

@@ -56,12 +56,21 @@ export const backupJobSchema = lazyObject(() => ({
   pool: z.string().optional().catch(undefined).describe('Present if the job selects a pool.'),
   mode: z.string().optional().catch(undefined).describe('Present if the mode is `stop` or `suspend`.'),
   isRootOnly: z.boolean().optional().catch(undefined).describe('Present if only `root` can edit the job.'),
+  directory: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Present if the job writes to a directory that is no storage. Its guests then count as in no job.',
+    ),
   uncoveredVmids: z
     .array(z.number())
     .optional()
     .catch(undefined)
     .describe('For a job that is turned off, the first 100 of its guests that are in no enabled job.'),
-  state: backupJobStateSchema.describe('The worst state that the job has for any of its guests.'),
+  state: backupJobStateSchema.describe(
+    'The worst result of its own runs for any of its guests. Other backups do not change it.',
+  ),
   reason: lenientText.describe('Why the state is unknown for some of its guests.'),
   guestCount: z.number().catch(0).describe('The number of guests that it covers.'),
   testCopyCount: z

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import { backupMessages } from '../../../../../src/aggregator/collect/backups/backupMessages.ts';
 import { defaultThresholds } from '../../../../../src/contract/model/usageLevel.ts';
 import { buildCluster, buildGuest, buildNode } from '../../../../support/fleetBuilders.ts';
-import { BackupCluster, finishedLine, hourMs, jobStartLine, nightly } from './backupCluster.ts';
+import {
+  BackupCluster,
+  finishedLine,
+  hourMs,
+  jobStartLine,
+  lockErrorLine,
+  nightly,
+} from './backupCluster.ts';
 
 const all = (state: string): string[] => Array(4).fill(state);
 
@@ -21,6 +28,46 @@ describe('backup schedules', () => {
     cluster.restart();
     const [job] = (await cluster.read()).jobs ?? [];
     assert.deepEqual([job?.missedVmids, job?.missedAtMs], [[101, 102, 103, 201], Date.UTC(2026, 5, 11, 2)]);
+  });
+
+  describe("have their job's own result", () => {
+    const jobStates = async () => (await cluster.read()).jobs?.map(({ state }) => state);
+    const single = (id: string) => ({ id, schedule: '02:00', storage: 'pbs', vmid: '101' });
+    const run = (hoursAgo: number, options: string, isOk: boolean): void =>
+      cluster.addTask(
+        hoursAgo,
+        [jobStartLine(`101 --storage pbs ${options}`), isOk ? finishedLine(101) : lockErrorLine(101)],
+        { vmid: 101, status: isOk ? 'OK' : 'job errors' },
+      );
+
+    it('or none, if only other backups were made', async () => {
+      cluster.addTask(1, [jobStartLine('101 --storage pbs'), finishedLine(101)], { vmid: 101 });
+      assert.deepEqual(await jobStates(), ['notRun']);
+      cluster.addRun(0.5);
+      assert.deepEqual(await jobStates(), ['ok']);
+    });
+
+    it('beside a job that fails on the same storage', async () => {
+      cluster.jobs = [single('first'), single('second')];
+      run(2, '--job-id first', true);
+      run(1, '--job-id second', false);
+      assert.deepEqual(await jobStates(), ['ok', 'failed']);
+      assert.equal(cluster.record(101).state, 'failed');
+      run(0.5, '--job-id first', true);
+      assert.deepEqual(await jobStates(), ['ok', 'failed']);
+      run(0.2, '--job-id second', true);
+      assert.deepEqual(await jobStates(), ['ok', 'ok']);
+    });
+
+    it('and cover no guest if they write to a directory that is no storage', async () => {
+      const dump = { id: 'dump', schedule: '02:00', dumpdir: '/mnt/dump', all: 1 };
+      cluster.jobs = [dump];
+      cluster.addTask(1, [jobStartLine('101 --storage nas'), finishedLine(101)], { vmid: 101 });
+      assert.deepEqual([await jobStates(), await cluster.states()], [['notRun'], all('noJob')]);
+      cluster.jobs = [dump, nightly];
+      cluster.addRun(0.5);
+      assert.ok(!(await cluster.states()).includes('noJob'));
+    });
   });
 
   it('are judged per node, and not on an offline one', async () => {
