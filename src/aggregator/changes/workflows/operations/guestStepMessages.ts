@@ -10,6 +10,8 @@ export const guestStepMessages = defineFindings('guestStep', {
     'It was paused again, because it still cannot write to a disk. Free space on its storage or repair it, and then resume the guest.',
   pausedCannotStart: '{guest} is paused. Resume it instead.',
   pausedCannotShutDown: '{guest} is paused and cannot shut down. Resume or stop it.',
+  timeoutReached:
+    '{guest} took longer than the timeout of {seconds}s, so Proxmox has probably powered it off without a clean shutdown. Check its data, and find out what delays its shutdown.',
   startAfterFailedReboot: 'Start the guest again.',
 
   noBackupStorage: 'The API token cannot see any backup storage on node {node}.',

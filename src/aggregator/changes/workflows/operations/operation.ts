@@ -194,6 +194,8 @@ export interface Operation<Target extends Subject, Options> {
     api: ClusterApi,
     sent: SentOperation,
   ): OperationFailure | null | Promise<OperationFailure | null>;
+  /** Returns what went wrong on the way to the intended state, although Proxmox reports success; `null` if nothing did. */
+  findWarning?(subject: Target, api: ClusterApi, sent: SentOperation): Promise<string | null>;
   /** Returns the error for a guest that must run again after the task, or `null` if it need not. The task does not report that. */
   restartFailure?(options: Options, sent: SentOperation): string | null;
   /** Returns recovery advice for a subject that a failure left partly changed; `null` if it is unchanged. */

@@ -136,6 +136,8 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       const isSettled = operation.isSettled?.(current, this.#firstCompletedSubject, options) ?? true;
       if (!isSettled && !waitState.hasTimedOut) return 'pending';
       if (current.vmid !== null && current.status != null) api.confirmStatus?.(current.vmid, current.status);
+      const warning = await orNull(operation.findWarning?.(current, api, sent) ?? Promise.resolve(null));
+      if (warning !== null) return changeResult('all', 'warnings', warning, 'timeout_reached');
       return successResult(operation.successMessage(options), call, this.#wasOverruled);
     }
     const recoveryHint = operation.recoveryHint?.(current, options, sent) ?? null;

@@ -3,6 +3,7 @@ import { joinSentences } from '../../../../../base/text.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import * as declarations from '../../../../../contract/operate/guest/power.ts';
+import { orNull } from '../../../../../http/orNull.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { haSid } from '../../../checks/feasibility/haConsequences.ts';
 import { preflightMessages } from '../../../checks/feasibility/preflightMessages.ts';
@@ -30,12 +31,17 @@ const haCommandDelaySeconds = 20;
 /** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
 const haShutdownTimeoutSeconds = 180;
 
+/** How long a container's reboot waits for its shutdown. */
+const containerRebootTimeoutSeconds = 60;
+
+const shutdownTaskTypes = ['qmshutdown', 'vzshutdown'];
+
 async function hasRunningTask(guest: GuestSubject, api: ClusterApi, ...types: string[]): Promise<boolean> {
   return (await listRunningTasks(api, { ...guest, types })).length > 0;
 }
 
 function isShuttingDown(guest: GuestSubject, api: ClusterApi): Promise<boolean> {
-  return hasRunningTask(guest, api, 'qmshutdown', 'vzshutdown');
+  return hasRunningTask(guest, api, ...shutdownTaskTypes);
 }
 
 /** Returns whether the requested HA state of the guest is `stopped` or `disabled`. */
@@ -133,6 +139,32 @@ export const start = guestOperation(declarations.start, {
   findings: startObstacles,
 });
 
+/** HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay. */
+async function readHaShutdownTimeout({ node, kind, vmid }: GuestSubject, api: ClusterApi): Promise<number> {
+  const { startup = '' } = (await readGuestConfig(api, node, kind, vmid)).values;
+  return Math.max(haShutdownTimeoutSeconds, Number(parsePropertyString(startup).pairs.get('down')) || 0);
+}
+
+/** A task that powers a guest off after a timeout ends with OK, so only its duration shows that. */
+async function findReachedTimeout(
+  guest: GuestSubject,
+  api: ClusterApi,
+  sent: SentOperation,
+  types: readonly string[],
+  seconds: number,
+): Promise<string | null> {
+  if (sent.elapsedSeconds < seconds) return null;
+  const [task] = (await orNull(listRecentTasks(api, { ...guest, types }))) ?? [];
+  // A limited token does not see HA's tasks.
+  const durationSeconds =
+    task?.startSeconds == null || task.endSeconds === null
+      ? sent.elapsedSeconds
+      : task.endSeconds - task.startSeconds;
+  return durationSeconds < seconds
+    ? null
+    : guestStepMessages.timeoutReached({ guest: guestLabel(guest), seconds });
+}
+
 export const shutdown = guestOperation(declarations.shutdown, {
   ...haAwareHooks,
   isInDesiredState: (guest, _options, api, sent) => staysStopped(guest, api, sent),
@@ -145,17 +177,12 @@ export const shutdown = guestOperation(declarations.shutdown, {
       };
     return isStopped(guest) ? null : applicabilityBlocker(declarations.shutdown, guest);
   },
-  // HA powers the guest off when the timeout expires, and ignores the guest's own shutdown delay.
-  async extraParams({ isManaged, node, kind, vmid }, _options, { api }) {
-    if (isManaged !== true) return {};
-    const { startup = '' } = (await readGuestConfig(api, node, kind, vmid)).values;
-    return {
-      timeout: Math.max(
-        haShutdownTimeoutSeconds,
-        Number(parsePropertyString(startup).pairs.get('down')) || 0,
-      ),
-    };
-  },
+  extraParams: async (guest, _options, { api }) =>
+    guest.isManaged === true ? { timeout: await readHaShutdownTimeout(guest, api) } : {},
+  findWarning: async (guest, api, sent) =>
+    guest.isManaged === true
+      ? findReachedTimeout(guest, api, sent, shutdownTaskTypes, await readHaShutdownTimeout(guest, api))
+      : null,
 });
 
 export const stop = guestOperation(declarations.stop, {
@@ -204,6 +231,11 @@ export const reboot = guestOperation(declarations.reboot, {
     guest.uptimeSeconds !== null &&
     guest.uptimeSeconds <= sent.elapsedSeconds + 1,
   progress: haAwareHooks.progress,
+  // A VM's reboot fails at its timeout.
+  findWarning: async (guest, api, sent) =>
+    guest.kind === 'lxc'
+      ? findReachedTimeout(guest, api, sent, ['vzreboot'], containerRebootTimeoutSeconds)
+      : null,
   // A VM's reboot task ends once the VM is off. Another task starts the VM, and HA retries if that fails.
   async findFailure(guest, _options, api, sent) {
     const haState = await readHaState(guest, api);
