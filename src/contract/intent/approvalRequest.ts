@@ -255,10 +255,7 @@ export const approvalRequestQuerySchema = lazyStrictObject(() => ({
     .transform((text) => text.split(',').map((word) => word.trim()))
     .pipe(z.array(z.enum(approvalRequestStates)))
     .optional(),
-  /**
-   * Not in proxbox-api. Defaults to deletions only, because older clients do not know rollbacks. `any` selects the
-   * actions on a guest, and `all` also those on a storage, a drill or a job, and the confirmations of guests.
-   */
+  /** Not in proxbox-api. `any` and `all` select every action, which is the default. */
   action: z.enum([...allRequestActions, 'any', 'all']).optional(),
   cluster: z.string().max(63).optional(),
   vmid: z.coerce.number().int().optional(),

@@ -69,11 +69,6 @@ export type DataStatus = z.infer<typeof dataStatusSchema>;
 export const guestQuerySchema = lazyObject(() => ({
   guests: z.array(guestStateSchema).describe('The matching guests, by cluster and VMID.'),
   total: z.number().describe('The number of matches, including those beyond the limit.'),
-  warnings: z
-    .array(z.string())
-    .optional()
-    .catch(undefined)
-    .describe('Present if the search names a node or a cluster that does not exist.'),
   undecided: z.number().describe('The number of other guests that may match, but whose data is missing.'),
   clusters: z.array(dataStatusSchema).describe('The clusters that were searched.'),
 }));

@@ -79,7 +79,6 @@ export function queryGuests(
   if (order === 'problems') matches.sort((a, b) => rank(a) - rank(b));
   // A complete address belongs to one guest, so the others no longer matter once it is found.
   const isFound = matches.length > 0 && addressTerms.every(({ value }) => isCompleteAddress(value));
-  const warnings = warnAboutUnknownNames(model, entries, terms);
   return {
     guests: matches.slice(offset, offset + limit).map((match) => ({
       ...toGuestState(model, match),
@@ -87,7 +86,6 @@ export function queryGuests(
       ...(listsUsage && effectiveState(model, match.id) === 'running' && { usage: toUsage(match.guest) }),
     })),
     total: matches.length,
-    ...(warnings.length > 0 && { warnings }),
     undecided: undecided + (isFound ? 0 : withoutAddress),
     clusters: entries.map((entry) => dataStatus(model, entry, nowMs)),
   };
@@ -134,26 +132,26 @@ export function explainImpossibleFilter(terms: readonly SearchTerm[]): string | 
   return term === undefined ? null : queryMessages.onlyGuests({ filter: term.value });
 }
 
-/** A name that does not exist is no error, because a script may check that a removed node has no guests. */
-function warnAboutUnknownNames(
+/** Returns an error for each node or cluster of a query that does not exist, because its empty list would look like "none". */
+export function explainUnknownNames(
   model: FleetModel,
   entries: readonly ClusterEntry[],
   terms: readonly SearchTerm[],
 ): string[] {
   return terms.flatMap(({ key, value }) => {
     if (key !== 'cluster' && key !== 'node') return [];
-    const warn = (names: readonly string[]): string =>
+    const explain = (names: readonly string[]): string =>
       queryMessages.noSuchName({ key, name: plainText(value, 63), names: formatNameList(names, 12) });
     if (key === 'cluster') {
       const exists = entries.flatMap(clusterTerms).some((name) => name.startsWith(value));
-      return exists ? [] : warn(entries.map(({ record }) => record.key));
+      return exists ? [] : explain(entries.map(({ record }) => record.key));
     }
     const nodeLists = entries.map((entry) => knownNodeNames(model, entry));
     // The node may be in a cluster that has never been read.
     const mayExist = nodeLists.some(
       (names) => names.length === 0 || names.some((name) => name.toLowerCase() === value),
     );
-    return mayExist ? [] : warn(nodeLists.flat());
+    return mayExist ? [] : explain(nodeLists.flat());
   });
 }
 

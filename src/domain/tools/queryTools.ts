@@ -114,11 +114,11 @@ export const queryTools: Readonly<Record<string, QueryTool>> = {
       offset,
     }),
     async (call, { query: q, ...page }) => {
-      const { total, undecided, warnings, guests } = await call(queryRoutes.guestStates, {
+      const { total, undecided, guests } = await call(queryRoutes.guestStates, {
         query: { ...page, q, limit, order: 'problems' },
         timeoutMs,
       });
-      return { total, undecided, ...(warnings && { warnings }), guests };
+      return { total, undecided, guests };
     },
   ),
   explain_performance: defineTool(

@@ -33,12 +33,9 @@ export interface CopyCleanup {
   readonly confirmation: Confirmation;
 }
 
-/** Returns the open requests for guests, and with `all` also those for storages. */
-export async function readOpenRequests(
-  client: IntentClient,
-  action: 'any' | 'all' = 'any',
-): Promise<ApprovalRequest[]> {
-  const query = { action, states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
+/** Returns all open requests. */
+export async function readOpenRequests(client: IntentClient): Promise<ApprovalRequest[]> {
+  const query = { action: 'all', states: ['pending', 'approved', 'executing'], limit: pageSize } as const;
   let page = await client.approvalRequests(query);
   const requests = [...page.rows];
   while (page.nextBefore !== null) {

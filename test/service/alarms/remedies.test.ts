@@ -260,8 +260,7 @@ describe('remedies', () => {
     await service.request('mira', 'POST', '/fleet/refresh');
     await flows.until(() => job()?.state === 'disabled');
     const history = async (flags: string) => (await cli(`history --cluster lab ${flags}`)).stdout;
-    assert.match(await history('--json --jobs'), /backup-job:now/);
-    assert.doesNotMatch(await history('--json'), /backup-job:now/);
+    assert.match(await history('--json'), /backup-job:now/);
     for (const name of ['now', 'missing'])
       assert.equal((await cli(`run-backup-job ${name} --cluster lab --yes`)).code, exitCodes.failed);
     const backups = [...world().tasks.all].filter((task) => task.type === 'vzdump' && !before.has(task));

@@ -93,8 +93,8 @@ describe('rolling back a snapshot with two people', () => {
       return requests.length;
     };
     assert.deepEqual(
-      [await listed(''), await listed('?action=rollback'), await listed('?action=any')],
-      [0, 1, 1],
+      [await listed(''), await listed('?action=rollback'), await listed('?action=destroy')],
+      [1, 1, 0],
     );
   });
 

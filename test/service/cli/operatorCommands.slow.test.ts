@@ -11,6 +11,7 @@ import { runOperatorCommandLine } from '../../../src/cli/operator/operatorComman
 import { withExecutorLease } from '../../../src/cli/rolling/executorLease.ts';
 import { withServer } from '../../../src/cli/serverConnection.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
+import { shortAlarmId } from '../../../src/cli/operator/alarms/alarmCommands.ts';
 import { obstacleMessages } from '../../../src/ha/localResources/obstacleMessages.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -159,9 +160,10 @@ describe('proxbox', function () {
       await exits(blocked, line);
     await exits(ok, `acknowledge ${id} --comment known`);
     await eventually(find, ({ acknowledgement }) => acknowledgement?.comment === 'known');
-    const listed = messagePattern(operatorMessages.silencedAlarm);
-    assert.doesNotMatch((await cli('silences')).stderr, listed);
-    assert.match((await inTerminal(() => cli('silences'))).stderr, listed);
+    assert.match((await cli('silences')).stdout, /known/);
+    assert.partialDeepStrictEqual((await json('silences')).alarms, [{ comment: 'known' }]);
+    await exits(ok, `unsilence ${shortAlarmId(id)}`);
+    await eventually(find, ({ acknowledgement }) => acknowledgement === null);
     const silence = await json('silence --node pve3 --for 2h');
     assert.equal((await json('silences')).silences[0].node, 'pve3');
     await exits(ok, `unsilence ${silence.id}`);

@@ -39,16 +39,16 @@ describe('the query routes', () => {
     assert.equal((await get('/fleet/summary?cluster=other')).status, 404);
   });
 
-  it('return no guests of a node or cluster that does not exist, and list the known names', async () => {
+  it('reject a node or cluster that does not exist, and list the known names', async () => {
     for (const [q, known] of [
       ['node:gone', /pve1/],
       ['cluster:gone', /lab/],
     ] as const) {
-      const { total, warnings = [] } = await guests({ cluster: 'lab', q });
-      assert.equal(total, 0);
-      assert.match(warnings.join(), known);
+      const { status, body } = await get(`/fleet/guest-states?cluster=lab&q=${q}`);
+      assert.equal(status, 422);
+      assert.match(JSON.stringify(body), known);
     }
-    assert.equal((await guests({ q: 'node:pve1' })).warnings, undefined);
+    assert.ok((await guests({ q: 'node:pve1' })).total > 0);
   });
 
   it('report a guest on blocked Ceph as frozen, although Proxmox lists it as running', async () => {

@@ -30,9 +30,8 @@ export function registerChangeListRoutes(
     intentRoutes.approvalRequests,
     translateErrors(async ({ query }, request) => {
       const limit = query.limit ?? defaultLimit;
-      const { action = 'destroy' } = query;
-      const { list, listAll } = store.approvalRequests;
-      const records = await (action === 'any' ? list : listAll)({
+      const { action = 'all' } = query;
+      const records = await store.approvalRequests.listAll({
         limit,
         clusters: identityOf(request).clusters,
         ...(action === 'any' || action === 'all' ? {} : { action }),

@@ -7,7 +7,11 @@ import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { explainUnknownFilter, needsProtectionData } from '../../../domain/queries/filters.ts';
 import { queryNodes, queryStorages, summarizeCluster } from '../../../domain/queries/fleetQueries.ts';
 import { toProtection } from '../../../domain/queries/guestFacets.ts';
-import { explainImpossibleFilter, queryGuests } from '../../../domain/queries/guestQueries.ts';
+import {
+  explainImpossibleFilter,
+  explainUnknownNames,
+  queryGuests,
+} from '../../../domain/queries/guestQueries.ts';
 import { queryMessages } from '../../../domain/queries/queryMessages.ts';
 import { isAddressTerm, parseQuery } from '../../../domain/queries/searchTerms.ts';
 import type { AdvisoryMonitor } from '../../alarms/advisories/advisoryMonitor.ts';
@@ -67,7 +71,11 @@ export function registerQueryRoutes(
       isAddressTerm(term) ? { ...term, value: normalizeAddress(term.value) } : term,
     );
     const entries = await loadClusters(request, cluster);
-    const error = explainUnknownFilter(terms) ?? explainImpossibleFilter(terms);
+    const error =
+      explainUnknownFilter(terms) ??
+      explainImpossibleFilter(terms) ??
+      explainUnknownNames(alarms.model, entries, terms)[0] ??
+      null;
     if (error !== null) throw ReplyError.application(422, queryMessages.invalid(), error);
     const listsAddresses = query.addresses === 'true';
     const addresses = await readAddresses(listsAddresses || terms.some(isAddressTerm) ? entries : []);

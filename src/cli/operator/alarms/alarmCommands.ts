@@ -235,10 +235,10 @@ async function silenceInCluster(
 
 export const silencesCommand = defineCommand(withCluster, async (server, _args, options) => {
   const silences = await readSilences(server, options.cluster);
-  printResult(options, { silences }, () =>
-    tableLines(
-      messages.silenceColumns(),
-      silences.map((silence) => [
+  const alarms = await readSilencedAlarms(server, options.cluster);
+  printResult(options, { silences, alarms }, () =>
+    tableLines(messages.silenceColumns(), [
+      ...silences.map((silence) => [
         silence.id,
         silence.cluster,
         silence.node ?? silence.vmid ?? silence.storage ?? silence.backupServer ?? null,
@@ -247,15 +247,17 @@ export const silencesCommand = defineCommand(withCluster, async (server, _args, 
         silence.by,
         silence.comment,
       ]),
-    ),
+      ...alarms.map(({ id, cluster, subject, kind, expiresAtMs, by, comment }) => [
+        shortAlarmId(id),
+        cluster,
+        subject,
+        kind,
+        expiresAtMs && formatDayAndTime(expiresAtMs),
+        by,
+        comment,
+      ]),
+    ]),
   );
-  // A single alarm is silenced by an acknowledgment or a dismissal, which the released list does not have.
-  if (printsForPerson(options))
-    printNotes(
-      ...(await readWithAdvisories(server, options.cluster))
-        .filter(({ acknowledgement }) => acknowledgement != null && acknowledgement.silenceId === undefined)
-        .map(({ id, summary }) => messages.silencedAlarm({ id: shortAlarmId(id), summary })),
-    );
   return exitCodes.ok;
 });
 
@@ -263,12 +265,43 @@ export const unsilenceCommand = defineCommand(
   (command) => withCluster(command).argument('<ID>'),
   async (server, [id = ''], options) => {
     const silence = (await readSilences(server, options.cluster)).find((candidate) => candidate.id === id);
-    if (silence === undefined) throw new CommandError(messages.silenceNotFound({ id }));
-    await server.removeSilence(silence.cluster, id);
-    printResult(options, silence, () => [messages.unsilenced()]);
+    if (silence !== undefined) await server.removeSilence(silence.cluster, id);
+    printResult(options, silence ?? (await unsilenceAlarm(server, id, options.cluster)), () => [
+      messages.unsilenced(),
+    ]);
     return exitCodes.ok;
   },
 );
+
+/** Returns the alarms that an acknowledgment or a dismissal silences, which covers only that alarm. */
+async function readSilencedAlarms(server: ServerConnection, cluster: string | undefined) {
+  return (await readWithAdvisories(server, cluster)).flatMap(({ acknowledgement, ...alarm }) =>
+    acknowledgement == null || acknowledgement.silenceId !== undefined
+      ? []
+      : {
+          id: alarm.id,
+          cluster: alarm.cluster,
+          subject: alarm.subject,
+          kind: alarm.kind,
+          isAdvisory: alarm.advisory !== undefined,
+          ...acknowledgement,
+        },
+  );
+}
+
+async function unsilenceAlarm(server: ServerConnection, id: string, within: string | undefined) {
+  const alarms = await readSilencedAlarms(server, within);
+  const alarm = alarms.find((candidate) => candidate.id === id || shortAlarmId(candidate.id) === id);
+  if (alarm === undefined) throw new CommandError(messages.silenceNotFound({ id }));
+  const { cluster, atMs } = alarm;
+  if (alarm.isAdvisory && cluster !== null)
+    await server.call(attentionRoutes.restoreAttention, {
+      params: { cluster },
+      body: { id: advisoryIdOf(alarm.id) },
+    });
+  else await server.removeAcknowledgement(cluster, { alarm: alarm.id, atMs });
+  return alarm;
+}
 
 export const ignoreMountCommand = defineCommand<{ readonly undo?: boolean }>(
   (command) =>

@@ -45,8 +45,8 @@ import { finishesAtOnce } from './selfApproval.ts';
 
 /** The commands that list, approve, reject and execute approval requests. */
 
-export const approvalsCommand = defineCommand<{ readonly all?: true }>(
-  (command) => command.argument('[ID]').option('--all', messages.allRequestsOption()),
+export const approvalsCommand = defineCommand(
+  (command) => command.argument('[ID]'),
   async (server, [id], options) => {
     if (id !== undefined) {
       const { request, details, blocker, comparison } = await review(server, id);
@@ -58,14 +58,9 @@ export const approvalsCommand = defineCommand<{ readonly all?: true }>(
       } else printRequest(options, request, isOpen(request) ? [...details, ...refusal] : []);
       return isOpen(request) && comparison.liveState === 'unknown' ? exitCodes.unknown : exitCodes.ok;
     }
-    const { guarded_actions: actions } = await server.me();
-    const open = await readOpenRequests(server, actions.includes('delete_volumes') ? 'all' : 'any');
-    // Released scripts expect a guest in every row.
-    const requests = open.filter(({ action }) => options.all === true || !hasNamedSubject(action));
+    const requests = await readOpenRequests(server);
     printResult(options, toWire(approvalRequestListSchema, { requests }), () => requestTable(requests));
-    if (open.length === 0) printNotes(messages.noMatches());
-    if (open.length > requests.length)
-      printNotes(messages.volumeRequestsOpen({ count: open.length - requests.length }));
+    if (requests.length === 0) printNotes(messages.noMatches());
     return exitCodes.ok;
   },
 );

@@ -225,7 +225,6 @@ export const operatorMessages = defineMessages('cliOperator', {
     'The addresses of {count} {count:guest|guests} have not been read. Check that their nodes are online, and try again.',
   guestColumns: 'CLUSTER,VMID,NAME,TYPE,NODE,STATE,TAGS,DETAIL',
   alarmColumns: 'SEVERITY,CLUSTER,AGE,SUMMARY,ACKNOWLEDGED,ID',
-  silencedAlarm: 'Silenced alarm {id}: {summary}',
   silenceColumns: 'ID,CLUSTER,SUBJECT,KIND,EXPIRES,USER,COMMENT',
   outcomeColumns: 'GUEST,NAME,OUTCOME,TARGET,REASON',
   runColumns: 'GUEST,OPERATION,RESULT,MESSAGE',
@@ -234,9 +233,6 @@ export const operatorMessages = defineMessages('cliOperator', {
   uploadChecksumOption: 'store the file only if it has this MD5, SHA-1 or SHA-2 checksum',
   storageNodeOption: 'the node of a local storage',
   requestReasonOption: 'the reason, for the approver and the audit journal',
-  allRequestsOption: 'also list the requests for storages, drills, backup jobs and confirmations of guests',
-  volumeRequestsOpen:
-    '{count} {count:request|requests} for a storage, a drill, a backup job or a confirmation {count:is|are} not listed. Add --all.',
   deleteVolumesHint: 'To request their deletion, run "proxbox delete-volumes".',
   deleteBackupsHint: 'To delete the backups of a deleted guest, run "proxbox delete-backups".',
   unknownOwnerHint:
@@ -323,7 +319,6 @@ export const operatorMessages = defineMessages('cliOperator', {
   fromOption: 'the first day, as YYYY-MM-DD (default: 7 days before the end, or the first record)',
   toOption: 'the last day, as YYYY-MM-DD (default: today)',
   failedOption: 'list only tasks and actions that failed or had warnings',
-  jobsOption: 'with --json, also list the changes to backup and replication jobs',
   statesOption: 'also list state changes, such as a node that went offline',
   limitOption: 'the maximum number of entries (default: {count})',
   historyColumns: 'TIME,CLUSTER,WHO,OBJECT,CHANGE,RESULT',

@@ -4,7 +4,7 @@ import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import type { DataStatus, GuestQueryResult, GuestState } from '../../../contract/model/fleetQueries.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import { formatGuestLabel } from '../../../ui/changes/planText.ts';
-import { CommandError, printNotes, UnknownAnswerError } from '../../commandLine.ts';
+import { CommandError, UnknownAnswerError } from '../../commandLine.ts';
 import type { ServerConnection } from '../../serverConnection.ts';
 import { operatorMessages as messages } from './operatorMessages.ts';
 import { suggestion } from './suggestion.ts';
@@ -13,7 +13,7 @@ import { suggestion } from './suggestion.ts';
 
 const pageSize = 10_000;
 
-/** Returns every match of a search, and prints the server's warnings about it. */
+/** Returns every match of a search. */
 export async function readGuests(
   { call }: ServerConnection,
   q: string,
@@ -24,7 +24,6 @@ export async function readGuests(
   for (;;) {
     const query = { cluster, q, limit: pageSize, offset: guests.length, ...extras };
     const page = await call(queryRoutes.guestStates, { query, timeoutMs: longTimeoutMs });
-    if (guests.length === 0) printNotes(...(page.warnings ?? []));
     guests.push(...page.guests);
     if (page.guests.length < pageSize) return { ...page, guests };
   }

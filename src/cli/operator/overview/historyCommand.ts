@@ -29,7 +29,6 @@ interface Options {
   readonly to?: string;
   readonly failed?: true;
   readonly states?: true;
-  readonly jobs?: true;
   readonly limit?: string;
 }
 
@@ -48,7 +47,6 @@ export const historyCommand = defineCommand<Options>(
       .option('--to <DATE>', messages.toOption())
       .option('--failed', messages.failedOption())
       .option('--states', messages.statesOption())
-      .option('--jobs', messages.jobsOption())
       .option('--limit <COUNT>', messages.limitOption({ count: defaultLimit })),
   async (server, [given], options) => {
     const limit = options.limit === undefined ? defaultLimit : parseId(options.limit);
@@ -61,8 +59,8 @@ export const historyCommand = defineCommand<Options>(
         ? undefined
         : await resolveGuest(server, given, options.cluster);
     const cluster = guest?.cluster ?? options.cluster;
-    // Job changes are stored as states, which released scripts do not expect.
-    const addsJobs = !options.states && (options.jobs ?? !options.json);
+    // Job changes are stored as states.
+    const addsJobs = !options.states;
     const isListed = (event: HistoryEntry): boolean =>
       !addsJobs || isChange(event) || jobPrefixes.some((prefix) => event.subject.startsWith(prefix));
     const query = {

@@ -128,8 +128,8 @@ export const backupScenarios: ScenariosOf<typeof backupKinds> = {
     removal: (site) => guestLives(site).destroy(300),
   },
   backupsPruned: {
-    harmless: [reuseVmid(301, 'destroy'), wait(2 * minuteMs), pruneBackups(301)],
-    fault: [reuseVmid(300, 'lose'), wait(2 * minuteMs), pruneBackups(300)],
+    harmless: [reuseVmid(301, 'destroy'), (site) => site.refresh(), wait(7 * minuteMs), pruneBackups(301)],
+    fault: [reuseVmid(300, 'lose'), (site) => site.refresh(), wait(7 * minuteMs), pruneBackups(300)],
     evidence: ['storageContent', 'backupJobs'],
     move: (site) => guestLives(site).rename(300, 'renamed'),
     worse: outages,

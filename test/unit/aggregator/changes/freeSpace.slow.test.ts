@@ -381,11 +381,11 @@ describe('freeing space', () => {
       assert.equal((await approveDeletion(site, await list())).state, 'approved');
     });
 
-    it('cannot be listed or executed by the calls of released clients', async () => {
+    it('is listed, but cannot be executed by the calls of released clients', async () => {
       const { id } = await approveDeletion(site, await listImages());
       const count = async (query: string) =>
         (await site.request<{ requests: unknown[] }>('GET', requestsPath + query)).requests.length;
-      assert.deepEqual([await count(''), await count('?action=any'), await count('?action=all')], [0, 0, 1]);
+      assert.deepEqual([await count(''), await count('?action=destroy')], [1, 0]);
       assert.equal(
         (await site.send('POST', `${requestsPath}/${id}/execute`, { vmid: 0, node, kind: 'qemu' }))
           .statusCode,

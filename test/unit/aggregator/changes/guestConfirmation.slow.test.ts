@@ -148,9 +148,9 @@ describe('the confirmation of a guest', () => {
     await openCopiedBack();
     await approve();
     const counts: number[] = [];
-    for (const query of ['', '?action=any', '?action=all'])
+    for (const query of ['', '?action=destroy', '?action=all'])
       counts.push((await site.request<{ requests: [] }>('GET', requestsPath + query)).requests.length);
-    assert.deepEqual(counts, [0, 0, 1]);
+    assert.deepEqual(counts, [1, 0, 1]);
   });
 
   it('does not pass to a guest that has got the VMID since the request', async () => {
