@@ -6,12 +6,12 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import { mock } from 'node:test';
 import { exitCodes } from '../../../src/cli/exitCodes.ts';
+import { shortAlarmId } from '../../../src/cli/operator/alarms/alarmCommands.ts';
 import { operatorMessages } from '../../../src/cli/operator/common/operatorMessages.ts';
 import { runOperatorCommandLine } from '../../../src/cli/operator/operatorCommands.ts';
 import { withExecutorLease } from '../../../src/cli/rolling/executorLease.ts';
 import { withServer } from '../../../src/cli/serverConnection.ts';
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
-import { shortAlarmId } from '../../../src/cli/operator/alarms/alarmCommands.ts';
 import { obstacleMessages } from '../../../src/ha/localResources/obstacleMessages.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
@@ -311,7 +311,7 @@ describe('proxbox', function () {
       [101],
     );
     for (const query of ['cpu>50', 'is:storage']) await exits(failed, `guests ${query}`);
-    assert.match((await exits(ok, 'guests node:pve-4 --cluster lab')).stderr, /pve2/);
+    assert.match((await exits(failed, 'guests node:pve-4 --cluster lab')).stderr, /pve2/);
     assert.match((await exits(failed, 'ok-to-stop pev2')).stderr, /"pve2"/);
     assert.match((await exits(failed, 'start ci-ruuner-1')).stderr, /"ci-runner-1"/);
     assert.match((await exits(failed, 'gests')).stderr, /"guests"/);
