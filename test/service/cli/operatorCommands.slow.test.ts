@@ -7,7 +7,6 @@ import { Readable } from 'node:stream';
 import { mock } from 'node:test';
 import { exitCodes } from '../../../src/cli/exitCodes.ts';
 import { shortAlarmId } from '../../../src/cli/operator/alarms/alarmCommands.ts';
-import { operatorMessages } from '../../../src/cli/operator/common/operatorMessages.ts';
 import { runOperatorCommandLine } from '../../../src/cli/operator/operatorCommands.ts';
 import { withExecutorLease } from '../../../src/cli/rolling/executorLease.ts';
 import { withServer } from '../../../src/cli/serverConnection.ts';
