@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { dayMs } from '../../../base/units.ts';
 import { unprovenSchema } from './backupAvailability.ts';
 
 /** Another guest's backups that will be pruned, because a job backs up the guest that has their VMID now. */
@@ -15,9 +14,6 @@ export const exposedBackupsSchema = z.object({
   unproven: unprovenSchema,
 });
 export type ExposedBackups = z.infer<typeof exposedBackupsSchema>;
-
-/** How long removed backups are reported. */
-export const prunedReportMs = dayMs;
 
 /** Backups that a retention has removed, because it counted them with those of another guest. */
 export const prunedBackupsSchema = exposedBackupsSchema

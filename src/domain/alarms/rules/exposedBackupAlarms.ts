@@ -1,8 +1,9 @@
 import { formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { joinSentences } from '../../../base/text.ts';
+import { dayMs } from '../../../base/units.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
-import { type ExposedBackups, prunedReportMs } from '../../../contract/model/storage/exposedBackups.ts';
+import type { ExposedBackups } from '../../../contract/model/storage/exposedBackups.ts';
 import { nameText } from '../../text/labels.ts';
 import { presetButton, rootButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
@@ -13,6 +14,9 @@ import { confirmGuestMessages } from './confirmGuestMessages.ts';
 import { exposedBackupMessages as messages } from './exposedBackupMessages.ts';
 
 const maxExplained = 3;
+
+/** How long removed backups are reported. */
+export const prunedReportMs = dayMs;
 
 /** Returns one alarm for each storage on which new guests' backups will replace those of other guests. */
 export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
