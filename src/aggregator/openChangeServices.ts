@@ -4,6 +4,7 @@ import type { BackgroundOptions, CoreServices } from './backgroundServices.ts';
 import { createActorLookup } from './changes/facts/actorLookup.ts';
 import { ConsoleService } from './changes/workflows/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/workflows/intentService.ts';
+import { OriginalKeeper } from './changes/workflows/recovery/originalKeeper.ts';
 import { createClusterLookup } from './changes/workflows/rolling/rollingClusters.ts';
 import { RollingService } from './changes/workflows/rolling/rollingService.ts';
 import { type NetBoxServicesOptions, openNetBoxServices } from './openNetBoxServices.ts';
@@ -20,6 +21,11 @@ export interface ChangeServicesOptions
 /** Assembles the services that change Proxmox or NetBox. A watching aggregator does not load this module. */
 export function openChangeServices(options: ChangeServicesOptions): ChangeServices {
   const proxmox = options.writeServices && createProxmoxServices(options.writeServices, options);
+  const { writeServices, collector, logger } = options;
+  const originals =
+    proxmox &&
+    writeServices &&
+    new OriginalKeeper({ intent: proxmox.intent, store: writeServices.store, collector, logger });
   const netbox = openNetBoxServices({ ...options, intent: proxmox?.intent ?? null });
   return {
     proxmox,
@@ -29,9 +35,11 @@ export function openChangeServices(options: ChangeServicesOptions): ChangeServic
       await netbox.start();
       await proxmox?.rolling.continueRuns();
       proxmox?.intent.cleanup.start();
+      originals?.start();
     },
     stopNetBox: netbox.stop,
     async dispose() {
+      await originals?.dispose();
       await proxmox?.rolling.dispose();
       await proxmox?.intent.dispose();
     },

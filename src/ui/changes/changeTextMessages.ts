@@ -55,9 +55,10 @@ export const changeTextMessages = defineMessages('changeText', {
   enableWritesTitle: 'Enable Write Access for {cluster}',
   enableAndApplyTitle: 'Enable Write Access and Apply the Plan to {cluster}',
   enableWritesPrompt:
-    'All users of the aggregator {connection} will be able to change {cluster}, subject to their permissions. Type {expected} to continue.',
+    'All users of the aggregator {connection} will be able to change {cluster}, subject to their permissions. After a recovery, Proxbox turns off returning originals by itself. Type {expected} to continue.',
   turnOnWrites: 'Enable Write Access…',
-  enableOwnWritesPrompt: 'Proxbox will be able to change {cluster}. Type {expected} to continue.',
+  enableOwnWritesPrompt:
+    'Proxbox will be able to change {cluster}. After a recovery, it turns off returning originals by itself. Type {expected} to continue.',
 });
 
 /** The reason why a server accepts no changes. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Attention } from '../../../src/contract/alarms/attentionRoutes.ts';
 import type { RecoveryChoices } from '../../../src/contract/operate/recovery.ts';
 import { RecordedHosts } from '../../support/recovery/recordedHosts.ts';
-import { planFor, recover, retire, watchSite } from '../../support/recovery/recover.ts';
+import { enableAllWrites, planFor, recover, retire, watchSite } from '../../support/recovery/recover.ts';
 
 const toSpare = { source: 'sim', target: 'spare' };
 
@@ -33,7 +33,9 @@ describe('a recorded recovery', function () {
   async function returnAndRetire(): Promise<void> {
     const { site } = hosts;
     const hasAlarm = () => site.aggregator.alarms.all().some(({ kind }) => kind === 'originalReturned');
+    await site.request('PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
     await enter('returned');
+    await enableAllWrites(site);
     assert.ok(hasAlarm());
     const { overall, results } = await retire(site);
     await site.run(90_000);

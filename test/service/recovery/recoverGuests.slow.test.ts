@@ -27,6 +27,7 @@ import {
   planFor,
   recover,
   retire,
+  returnReadOnly,
   setPower,
   startPlan,
   watchSite,
@@ -201,7 +202,7 @@ describe('recovering many guests', function () {
     );
     assert.equal(await hasAlarm(), false);
 
-    await setPower(site, true, site.nodes, 300_000);
+    await returnReadOnly(site);
     assert.equal(await hasAlarm(), true);
     assert.equal((await retire(site)).overall, 'succeeded');
     await site.run(90_000);
@@ -225,7 +226,7 @@ describe('recovering many guests', function () {
     await open({ guests: 1 }, {}, () => site.config.apiKeys?.push({ key, roles: ['administrator'] }));
     await setPower(site, false);
     await recover(site, toSpare);
-    await setPower(site, true, site.nodes, 300_000);
+    await returnReadOnly(site);
     const failing = async (caller?: string) => {
       const { originals } = await site.request<Originals>(
         'GET',

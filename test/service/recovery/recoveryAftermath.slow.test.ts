@@ -10,7 +10,14 @@ import { attachBackups, reinstall } from '../../../src/simulator/world/disasters
 import { Site } from '../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../support/alarmLifecycle/siteOptions.ts';
 import { putDisk, putGuest } from '../../support/putGuest.ts';
-import { planFor, recover, retire, setPower, watchSite } from '../../support/recovery/recover.ts';
+import {
+  planFor,
+  recover,
+  retire,
+  returnReadOnly,
+  setPower,
+  watchSite,
+} from '../../support/recovery/recover.ts';
 
 const inPlace = { source: 'sim', target: 'sim' };
 
@@ -54,7 +61,7 @@ describe('what a recovery leaves behind', function () {
     await site.start();
     await site.run(30_000);
     assert.deepEqual(counts(), [0, 0, 0]);
-    await setPower(site, true, ['sim-n02'], 200_000);
+    await returnReadOnly(site, ['sim-n02'], 200_000);
     assert.ok(alarmOf('originalReturned'));
   });
 
@@ -67,7 +74,7 @@ describe('what a recovery leaves behind', function () {
       await open({ nodes: 3, guests: 3 });
       await setPower(site, false, ['sim-n02']);
       await recover(site, { ...inPlace, source_node: 'sim-n02', guests: [{ vmid: 101, node: 'sim-n03' }] });
-      await setPower(site, true, ['sim-n02'], 200_000);
+      await returnReadOnly(site, ['sim-n02'], 200_000);
     });
 
     it('keeps running while the node of its copy is offline, and can be retired afterward', async () => {
@@ -114,7 +121,7 @@ describe('what a recovery leaves behind', function () {
     });
     await setPower(site, false);
     await recover(site, { source: 'sim', target: 'spare' });
-    await setPower(site, true, site.nodes, 200_000);
+    await returnReadOnly(site, site.nodes, 200_000);
     assert.ok(alarmOf('originalReturned'));
     await site.spare.operatorApi.write('POST', '/nodes/spare-n01/qemu/100/status/stop', {});
     await site.run(60_000);

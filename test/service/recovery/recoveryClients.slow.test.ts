@@ -59,6 +59,17 @@ describe('the clients of a recovery', () => {
     await service.admin('/nodes/lab-n01/power', { on: isOn });
     await flows.until(() => (flows.context.model.staleReason('cluster:main.lab') === null) === isOn);
   }
+  /** Without write access, the host keeps the originals that it starts. */
+  async function returnReadOnly(): Promise<void> {
+    await service.request('mira', 'PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
+    await setPower(true);
+    await flows.until(() => running('lab').length === 3);
+    await eventually(
+      async () => (await service.opened[0]?.writeServices?.store.recoveries.listGuests('lab')) ?? [],
+      (guests) => guests.every(({ keepOff }) => keepOff === undefined || keepOff.hasEnded),
+    );
+    await enableWrites(service, ['lab', 'spare']);
+  }
   async function selectInAlarm(
     kind: 'recoverGuests' | 'retireOriginals' | 'dismissLostGuests',
   ): Promise<void> {
@@ -114,8 +125,7 @@ describe('the clients of a recovery', () => {
       await cli(exitCodes.ok, `recover --file ${file} --yes --confirm-off`, 'lab is off');
       assert.deepEqual(running('spare'), [100, 102, 501]);
     }
-    await setPower(true);
-    await flows.until(() => running('lab').length === 3);
+    await returnReadOnly();
     await cli(exitCodes.changes, 'retire-originals --cluster lab --dry-run');
     await cli(exitCodes.ok, 'retire-originals --cluster lab --yes');
     assert.deepEqual(running('lab'), []);
@@ -365,8 +375,7 @@ describe('the clients of a recovery', () => {
     );
     assert.deepEqual(running('spare'), [102, 500]);
     await flows.until(() => form.page.pageKey.startsWith('recovery:') && form.text.includes('500'));
-    await setPower(true);
-    await flows.until(() => running('lab').length === 3);
+    await returnReadOnly();
     flows.answers.push('retire');
     await selectInAlarm('retireOriginals');
     await flows.until(() => running('lab').join() === '101');

@@ -42,6 +42,13 @@ export async function setPower(
   await site.run(waitMs);
 }
 
+/** Powers nodes on while write access is off, so that they start their originals. */
+export async function returnReadOnly(site: Site, nodes = site.nodes, waitMs = 300_000): Promise<void> {
+  await site.request('PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
+  await setPower(site, true, nodes, waitMs);
+  await enableAllWrites(site);
+}
+
 export async function planFor(site: Site, choices: RecoveryChoices, drill = false): Promise<RecoveryPlan> {
   return recoveryPlanSchema.parse(await site.request('POST', '/operate/recovery-plan', { choices, drill }));
 }

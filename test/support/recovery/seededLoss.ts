@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
+import type { Originals } from '../../../src/contract/operate/recovery.ts';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { backupServer, local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { attachBackups, reinstall } from '../../../src/simulator/world/disasters.ts';
@@ -216,7 +217,11 @@ export async function recoverSeededLoss(seed: number): Promise<LossResult> {
 
     if (loss !== 'host') {
       await setPower(site, true, lostNodes, 240_000);
-      await retire(site);
+      const { originals } = await site.request<Originals>(
+        'GET',
+        `/operate/clusters/${choices.source}/originals`,
+      );
+      if (originals.some(({ actions }) => actions.length > 0)) await retire(site);
       await site.run(30_000);
       checkRunningGuests(clusters);
       for (const { vmid } of ready) assert.equal(site.guest(vmid).onboot, false);

@@ -4,7 +4,7 @@ import type { PveParams } from '../../../src/pve/pveClient.ts';
 import { attachBackups, reinstall } from '../../../src/simulator/world/disasters.ts';
 import type { Step } from '../alarmLifecycle/scenario.ts';
 import { operate, wait } from '../alarmLifecycle/steps.ts';
-import { enableAllWrites, recover, setPower } from '../recovery/recover.ts';
+import { enableAllWrites, recover, returnReadOnly, setPower } from '../recovery/recover.ts';
 import { answerOf } from './attempts.ts';
 import type { Attempt } from './scenario.ts';
 
@@ -25,7 +25,7 @@ export const saveGuests: Step = [
   (site) => site.request('GET', '/fleet/backups'),
 ];
 export const loseSite: Step = (site) => setPower(site, false, site.nodes, 30_000);
-export const returnSite: Step = (site) => setPower(site, true, site.nodes, 200_000);
+export const returnSite: Step = (site) => returnReadOnly(site, site.nodes, 200_000);
 export const reinstallSite: Step = [({ actualState }) => reinstall(actualState), wait(60_000)];
 export const recoverTo =
   (choices: RecoveryChoices): Step =>

@@ -201,6 +201,7 @@ export class RollingRig {
       ...this.store,
       audit: { list: async () => ({ entries: [], nextBefore: null }) },
       leases: { isHeld: async () => this.hasExecutor },
+      recoveries: { list: async () => [] },
     };
     return this.cluster.startNotifying(() => listNotices(sources, this.cluster.clock.now()));
   }

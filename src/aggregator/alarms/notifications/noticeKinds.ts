@@ -13,6 +13,7 @@ const endTexts = {
   selfApprovalEnabled: null,
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
+  originalsKeptOff: null,
   testCopyRunning: messages.testCopyEnded,
 } as const satisfies Record<keyof typeof noticeKinds, unknown>;
 

@@ -34,6 +34,7 @@ function pageOf(alarm: FleetAlarm): string {
     case 'rollingUpdateEnded':
       return `${linkedPages.rollingUpdate}?id=${subjectId}`;
     case 'selfApprovalEnabled':
+    case 'originalsKeptOff':
     case 'testCopyRunning':
       return linkedPages.activity;
     default:

@@ -81,6 +81,11 @@ export const notificationTextMessages = defineMessages('notificationText', {
   testCopyNextStep: 'Approve request {id}, or run "proxbox delete-test-copies {id}".',
   testsPassed: '{passed} of {count} {count:test|tests} passed.',
   testCopiesNextStep: 'Approve request {id} and select all copies, or run "proxbox delete-test-copies {id}".',
+  originalsKeptOff: 'Kept off, because a recovered copy is running: {guests}',
+  originalsKeptOffExplanation:
+    'The host of these originals has returned. As their recovery had ordered, Proxbox turned off their Start at boot, and shut down those that ran. Nothing was deleted.',
+  originalsKeptOffNextStep:
+    'To take them out of HA and of their backup jobs too, run "proxbox retire-originals --cluster {cluster}". To use an original again, stop its copy first.',
   testCopyRunning: 'Test copy {guest} may still be running',
   testCopyRunningNextStep:
     'Check the connection to the cluster and its write access, or stop the copy in Proxmox.',

@@ -48,6 +48,30 @@ export function onBehalfOf(
   };
 }
 
+/**
+ * Returns the actor of steps that an earlier decision has authorized. It has every permission, so its steps must be fixed.
+ *
+ * @param authority names that decision in the journal, in place of a key.
+ */
+export function internalActor(
+  name: string,
+  authority: string,
+  cluster: string,
+  fields: Partial<IntentActor> = {},
+): IntentActor {
+  const actor: IntentActor = {
+    actor: name,
+    keyId: authority,
+    keyIssuer: null,
+    keyIssuers: [],
+    has: () => true,
+    canView: (key) => key === cluster,
+    refresh: async () => actor,
+    ...fields,
+  };
+  return actor;
+}
+
 /** Suffix of the issuer name that the `keys` command records after the operating system's user name. */
 export const serverActorSuffix = ' on the machine';
 

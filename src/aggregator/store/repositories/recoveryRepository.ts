@@ -1,5 +1,6 @@
 import type { Kysely } from 'kysely';
 import * as z from 'zod';
+import { deepEqual } from '../../../base/deepEqual.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 import type { StoreSchema } from '../database/schema.ts';
@@ -11,6 +12,17 @@ const guestSchema = z.object({
   kind: z.enum(['qemu', 'lxc']),
   name: z.string().nullable(),
 });
+
+const keepOffSchema = z.object({
+  /** When the host of the original first responded again. */
+  respondedAtMs: z.number().optional(),
+  /** The runs that have tried to turn it off. */
+  runUuids: z.array(z.string()),
+  hasEnded: z.boolean().optional(),
+});
+
+/** The order to turn off an original when its host returns. */
+export type KeepOffOrder = z.infer<typeof keepOffSchema>;
 
 const planSchema = z.object({
   requestHash: z.string(),
@@ -39,6 +51,7 @@ const planSchema = z.object({
       omissions: z.array(z.string()),
       /** What the user still has to do. */
       followUps: z.array(z.string()).optional(),
+      keepOff: keepOffSchema.optional(),
     }),
   ),
   /** What `root` must do for the guests that keep their disks. Those have no copy. */
@@ -109,6 +122,31 @@ export function recoveryRepository(db: Kysely<StoreSchema>) {
         .values({ run_uuid: runUuid, ...row })
         .onConflict((conflict) => conflict.column('run_uuid').doUpdateSet(row))
         .execute();
+    },
+
+    /** Replaces the orders of some guests. Returns `false`, and changes none, if any is no longer as the caller has read it. */
+    async changeOrders(
+      runUuid: string,
+      changes: readonly (readonly [Pick<RecoveredGuest, 'vmid' | 'keepOff'>, KeepOffOrder])[],
+    ): Promise<boolean> {
+      const row = await db
+        .selectFrom('recoveries')
+        .select('plan_json')
+        .where('run_uuid', '=', runUuid)
+        .executeTakeFirst();
+      if (row === undefined) return false;
+      const plan = planSchema.parse(JSON.parse(row.plan_json));
+      for (const [{ vmid, keepOff }, order] of changes) {
+        const guest = plan.guests.find((other) => other.vmid === vmid && deepEqual(other.keepOff, keepOff));
+        if (guest === undefined) return false;
+        guest.keepOff = order;
+      }
+      const { numUpdatedRows } = await db
+        .updateTable('recoveries')
+        .set({ plan_json: JSON.stringify(plan) })
+        .where((eb) => eb.and({ run_uuid: runUuid, plan_json: row.plan_json }))
+        .executeTakeFirst();
+      return numUpdatedRows > 0n;
     },
 
     /** Returns the guests whose configurations a recovery has seen moved away from their lost node, newest first. */

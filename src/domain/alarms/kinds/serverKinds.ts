@@ -167,6 +167,11 @@ export const noticeKinds = {
     description: 'A rolling update has ended.',
     severities: ['info', 'warning'],
   },
+  originalsKeptOff: {
+    name: 'Originals kept off',
+    description: 'Proxbox has turned off the originals of recovered guests, because their host has returned.',
+    severities: ['warning'],
+  },
   testCopyRunning: {
     name: 'Test copy running',
     description: 'A test restore has not been able to stop its copy for a minute.',

@@ -5,7 +5,7 @@ import type { ApprovalRequestRecord } from '../../../store/repositories/approval
 import { RunInterruptedError } from '../../execution/runErrors.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
-import type { IntentActor } from '../../facts/intentActor.ts';
+import { type IntentActor, internalActor } from '../../facts/intentActor.ts';
 import { overwriteMessages } from './actions/overwriteMessages.ts';
 import { approvedStateOf } from './approvedState.ts';
 import { ClaimedRequest, RequestTakenOverError, type RequestTaskOptions } from './claimedRequest.ts';
@@ -84,16 +84,11 @@ export class PrecautionTask extends ClaimedRequest<ApprovalRequestRecord> {
 
   #actor(name: string, issuers: string | null, fields: Partial<IntentActor> = {}): IntentActor {
     const { id, cluster } = this.record;
-    const actor: IntentActor = {
-      actor: name,
-      keyId: `request/${id}`,
-      keyIssuer: null,
+    const actor: IntentActor = internalActor(name, `request/${id}`, cluster, {
       keyIssuers: parseStoredStrings(issuers),
-      has: () => true,
-      canView: (key) => key === cluster,
       refresh: async () => ((await this.#hasAuthority()) ? actor : null),
       ...fields,
-    };
+    });
     return actor;
   }
 

@@ -6,6 +6,7 @@ import type { Store } from '../../../store/store.ts';
 import { hasExecutor } from '../rolling/rollingExecutors.ts';
 import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
+import { keptOffNotices } from './keptOffNotices.ts';
 import { type Requesters, requestNotices } from './requestNotices.ts';
 import { selfApprovalNotices } from './selfApprovalNotices.ts';
 import { runningCopyNotices } from './testRestoreNotices.ts';
@@ -21,6 +22,7 @@ const unacknowledged = { guests: [], acknowledgement: null } satisfies Partial<N
 const unknownRequesters: Requesters = { canSelfApprove: async () => false, wasAlone: async () => false };
 
 interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'runs' | 'restoreTests'> {
+  readonly recoveries: Pick<Store['recoveries'], 'list'>;
   readonly audit: Pick<Store['audit'], 'list'>;
   readonly leases: Pick<Store['leases'], 'isHeld'>;
 }
@@ -31,7 +33,7 @@ interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'ru
  * @param expireIn receives each duration after which the time alone can change the result.
  */
 export async function listNotices(
-  { approvalRequests, rolling, runs, restoreTests, leases, audit }: NoticeSources,
+  { approvalRequests, rolling, runs, restoreTests, recoveries, leases, audit }: NoticeSources,
   nowMs: number,
   requesters = unknownRequesters,
   expireIn: (durationMs: number) => void = () => undefined,
@@ -50,6 +52,7 @@ export async function listNotices(
     ...(await requestNotices({ approvalRequests, runs }, requesters, sinceMs, nowMs, expireIn)),
     ...(await selfApprovalNotices(audit, sinceMs)),
     ...(await runningCopyNotices({ runs, restoreTests }, nowMs, expireIn)),
+    ...(await keptOffNotices({ recoveries, runs }, sinceMs)),
     ...updateNotices.flat(),
   ];
   for (const notice of notices) if (notice.sinceMs >= sinceMs) expireIn(notice.sinceMs - sinceMs);

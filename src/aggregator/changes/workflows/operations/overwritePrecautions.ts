@@ -14,7 +14,7 @@ import { acceptsNewVolumes } from '../../facts/cluster/clusterFacts.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
-import type { IntentActor } from '../../facts/intentActor.ts';
+import { internalActor } from '../../facts/intentActor.ts';
 import type { ActionSubject } from '../approvals/actions/guardedAction.ts';
 import { overwriteMessages as messages } from '../approvals/actions/overwriteMessages.ts';
 import type { LiveGuest } from '../approvals/guestSnapshot.ts';
@@ -28,17 +28,6 @@ const proofLifetimeSeconds = 7 * 24 * 3_600;
 
 /** How much larger than the requested backup a new one is assumed to be at most. */
 const growthFactor = 2;
-
-/** The approval authorizes a precaution, so its check asks for no permission. */
-const planner: IntentActor = {
-  actor: 'proxbox',
-  keyId: '',
-  keyIssuer: null,
-  keyIssuers: [],
-  has: () => true,
-  canView: () => false,
-  refresh: async () => planner,
-};
 
 interface PlanContext {
   readonly operate: OperationService;
@@ -155,7 +144,7 @@ async function planBackup(context: PlanContext): Promise<Precaution | string> {
 }
 
 async function findRefusal({ operate, cluster }: PlanContext, step: OperationStep): Promise<string | null> {
-  const [check] = await operate.check(cluster, planner, [step]);
+  const [check] = await operate.check(cluster, internalActor('proxbox', 'check', cluster.key), [step]);
   if (check?.verdict === 'ready') return null;
   const message = check?.message ?? '';
   if (check?.reason === 'cluster_unreachable') throw new ChangeRejectedError(502, check.reason, message);

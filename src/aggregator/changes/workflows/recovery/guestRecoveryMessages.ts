@@ -277,6 +277,11 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
     'The stopped original may have newer data',
     'The stopped original still exists, and may have newer data than the backup. To keep that data, back it up first.',
   ),
+  keepsOriginalsOff: informs(
+    'Originals',
+    'Turned off when {place} returns',
+    'If {place} returns with write access on, Proxbox shuts down the originals of the running copies once, and turns off their Start at boot.',
+  ),
   originalStartsAtBoot: weakens(
     'Original',
     'Will start when its node boots',

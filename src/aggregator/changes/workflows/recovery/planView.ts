@@ -11,7 +11,12 @@ import {
   toGuestSubject,
 } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
-import type { GuestChoices, PlannedGuest, RecoveryPlan } from '../../../../contract/operate/recovery.ts';
+import type {
+  GuestChoices,
+  PlannedGuest,
+  RecoveryChoices,
+  RecoveryPlan,
+} from '../../../../contract/operate/recovery.ts';
 import { keepAll, normalizeRetention } from '../../../../contract/operate/retention.ts';
 import { attachCommand, readAccessCommands } from '../../../../domain/backups/attachCommand.ts';
 import { isRejection } from '../../../../domain/states/freshnessStates.ts';
@@ -21,7 +26,7 @@ import { checkMessages, effectMessages } from '../../checks/findings/findingMess
 import { restoredBackupFindings } from '../../checks/findings/lossFindings.ts';
 import { guestRecoveryMessages as messages } from './guestRecoveryMessages.ts';
 import { hashChoices } from './hashChoices.ts';
-import { savedIdentityOf, vmidsOf } from './lostGuests.ts';
+import { hasVanished, savedIdentityOf, vmidsOf } from './lostGuests.ts';
 import { acceptsNewBackups } from './planBackupJobs.ts';
 import { dataGapsOf, type GuestDraft, isMoved, isPlaced, memoryOf, sizeOf } from './planContext.ts';
 import type { DraftPlan } from './planRecovery.ts';
@@ -84,6 +89,10 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
       ? sharedDiskMessages.confirm.finding({ node: place })
       : needsConfirmation && messages.confirm.finding({ place });
   const needsRoot = moved.some(({ move }) => move.currentNode === undefined);
+  const keepOff =
+    confirm &&
+    drafts.some((draft) => willBeKeptOff(draft, choices)) &&
+    messages.keepsOriginalsOff.finding({ place });
   const warnings = warningsOf(plan);
   return {
     summary,
@@ -99,11 +108,17 @@ export function toRecoveryPlan(plan: DraftPlan, blockers: readonly CheckResult[]
     ranked_findings: worstFirst([
       effectMessages.recovers.finding({ count: count('ready'), target: choices.target }),
       ...(confirm ? [confirm] : []),
+      ...(keepOff ? [keepOff] : []),
       ...(needsRoot ? [sharedDiskMessages.needsRoot.finding()] : []),
       ...drafts.flatMap(guestFindings),
       ...warnings,
     ]),
-    confirmation: confirm ? { prompt: confirm.explanation, phrase: `${place} is off` } : null,
+    confirmation: confirm
+      ? {
+          prompt: joinSentences(confirm.explanation, keepOff ? keepOff.explanation : null),
+          phrase: `${place} is off`,
+        }
+      : null,
     guests: drafts.map(toPlannedGuest),
     nodes: room.nodes,
     storages: room.storages,
@@ -362,4 +377,10 @@ function attachSteps({
     if (site.type === 'pbs') servers.add(site.address);
     return [...(site.type === 'pbs' ? [token] : []), { text, commands: [command] }];
   });
+}
+
+/** Whether the confirmation of a recovery also orders that a guest's original is turned off when its host returns. */
+export function willBeKeptOff(draft: GuestDraft, choices: RecoveryChoices): boolean {
+  const { status, move, needsConfirmation, guest } = draft;
+  return status === 'ready' && !move && needsConfirmation === true && !hasVanished(guest, choices);
 }

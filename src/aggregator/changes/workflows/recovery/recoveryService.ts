@@ -44,7 +44,7 @@ import {
   sizeOf,
 } from './planContext.ts';
 import { type PlanInputs, planRecovery } from './planRecovery.ts';
-import { nameOf, toRecoveryPlan } from './planView.ts';
+import { nameOf, toRecoveryPlan, willBeKeptOff } from './planView.ts';
 import { toRecoveryProgress } from './progressView.ts';
 import type { RecoverySources } from './recoverySources.ts';
 import { planRetirement } from './retireOriginals.ts';
@@ -155,7 +155,12 @@ export class RecoveryService {
         source: choices.source,
         sourceNode: choices.source_node ?? null,
         isConfirmed: confirmation !== null,
-        guests: ready.map((draft) => toStoredGuest(draft, choices, isDrill)),
+        guests: ready.map((draft) => ({
+          ...toStoredGuest(draft, choices, isDrill),
+          ...(confirmation !== null &&
+            !isDrill &&
+            willBeKeptOff(draft, choices) && { keepOff: { runUuids: [] } }),
+        })),
         rootStep,
         leftOut: drafts.flatMap(toLeftOut),
       });

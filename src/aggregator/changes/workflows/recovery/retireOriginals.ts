@@ -40,14 +40,19 @@ interface Retirement {
   preview(actor: IntentActor): Promise<Originals>;
 }
 
-/** Returns the originals that may still exist, and the steps for those that need any. Rejects with `HttpFailure`. */
+/**
+ * Returns the originals that may still exist, and the steps for those that need any. Rejects with `HttpFailure`.
+ *
+ * With `removesNothing`, the originals stay in HA and in their backup jobs.
+ */
 export async function planRetirement(
   { api, users }: IntentCluster,
   recovered: readonly RecoveredGuest[],
   copies: CopyReader,
   limit: ClusterLimit,
+  { removesNothing = false } = {},
 ): Promise<Retirement> {
-  const jobs = recovered.length === 0 ? [] : await pveApi.backupJobs.readAll(api);
+  const jobs = recovered.length === 0 || removesNothing ? [] : await pveApi.backupJobs.readAll(api);
   const rows: (Omit<Originals['originals'][number], 'actions'> &
     Pick<RecoveredGuest, 'kind'> & { actions: Action[] })[] = [];
   let uncheckedCount = 0;
@@ -85,7 +90,8 @@ export async function planRetirement(
     );
     const actions =
       original.found && isChecked && !isInUse ? actionsFor(original.found, original.state, jobs) : [];
-    rows.push({ vmid, kind, name, text, actions });
+    const allowed = actions.filter(([, { operation }]) => !removesNothing || operation !== 'remove_from_ha');
+    rows.push({ vmid, kind, name, text, actions: allowed });
   });
   rows.sort((a, b) => a.vmid - b.vmid);
 

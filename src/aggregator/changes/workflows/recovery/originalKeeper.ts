@@ -1,0 +1,159 @@
+import { randomUUID } from 'node:crypto';
+import { groupBy } from '../../../../base/groupBy.ts';
+import type { Disposable } from '../../../../base/lifecycle.ts';
+import type { Logger } from '../../../../base/logger.ts';
+import { minuteMs } from '../../../../base/units.ts';
+import { allClusters } from '../../../../contract/access/clusterLimit.ts';
+import type { FleetRecords } from '../../../../contract/model/fleet.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
+import type { FleetCollector } from '../../../collect/collector.ts';
+import { clusterProblem } from '../../../collect/details/knownBackups.ts';
+import type { KeepOffOrder, RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
+import type { Store } from '../../../store/store.ts';
+import { isStoreFailure } from '../../../store/storeFailure.ts';
+import { CopyReader } from '../../checks/guards/duplicates/copyReader.ts';
+import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
+import type { IntentCluster } from '../../facts/clusterAccess.ts';
+import { internalActor } from '../../facts/intentActor.ts';
+import { writeBlocker } from '../../facts/intentSettings.ts';
+import type { IntentService } from '../intentService.ts';
+import { planRetirement } from './retireOriginals.ts';
+
+/** How long an order holds once the host of the original responds. A host starts its guests one after another. */
+const orderLifetimeMs = 10 * minuteMs;
+/** A host that has just booted may reject a change, or start a guest whose Start at boot has just been turned off. */
+const maxRuns = 4;
+const retryMs = 10_000;
+const concurrency = 10;
+
+export interface OriginalKeeperOptions {
+  readonly intent: IntentService;
+  readonly store: Pick<Store, 'recoveries' | 'runs'>;
+  readonly collector: Pick<FleetCollector, 'onDidChange' | 'records'>;
+  readonly logger: Logger;
+}
+
+type OrderedOriginal = RecoveredGuest & { readonly keepOff: KeepOffOrder };
+
+/**
+ * Turns off the originals of recovered guests when their host returns, as the confirmation of their recovery has ordered.
+ * It acts only on those that the alarm `originalReturned` names, and whose copy is running.
+ */
+export class OriginalKeeper {
+  readonly #options: OriginalKeeperOptions;
+  /** The round in progress for each cluster. */
+  readonly #rounds = new Map<string, Promise<void>>();
+  #subscription: Disposable | undefined;
+
+  constructor(options: OriginalKeeperOptions) {
+    this.#options = options;
+  }
+
+  start(): void {
+    const { collector, intent } = this.#options;
+    this.#subscription = collector.onDidChange(() => {
+      for (const cluster of intent.clusters) this.#startRound(cluster);
+    });
+  }
+
+  async dispose(): Promise<void> {
+    this.#subscription?.dispose();
+    await Promise.all(this.#rounds.values());
+  }
+
+  #startRound(cluster: IntentCluster): void {
+    if (this.#rounds.has(cluster.key)) return;
+    const round = this.#check(cluster).catch((error: unknown) => {
+      // The alarm about the original remains, and the next change of the cluster starts another round.
+      if (error instanceof HttpFailure || error instanceof ChangeRejectedError || isStoreFailure(error))
+        return;
+      this.#options.logger.error('could not keep the originals of recovered guests off', {
+        cluster: cluster.key,
+        error,
+      });
+    });
+    this.#rounds.set(
+      cluster.key,
+      round.finally(() => this.#rounds.delete(cluster.key)),
+    );
+  }
+
+  async #check(cluster: IntentCluster): Promise<void> {
+    const { intent, collector, store } = this.#options;
+    const originals = (await cluster.api.storedEvidence?.cached?.originals()) ?? [];
+    const records = collector.records(cluster.key);
+    if (records === null) return;
+    const reachable = originals.filter(hasOpenOrder).filter(({ vmid }) => isHostResponding(records, vmid));
+    if (reachable.length === 0) return;
+    const isReadOnly = writeBlocker(await intent.settings(), cluster) !== null;
+    const due: OrderedOriginal[] = [];
+    for (const original of reachable) {
+      const { keepOff, recovery } = original;
+      const verdict = isReadOnly ? 'end' : await this.#decide(original, records);
+      if (verdict === 'act') due.push(original);
+      else if (verdict === 'end' || (keepOff.respondedAtMs === undefined && !recovery.isRunning)) {
+        const change = verdict === 'end' ? { hasEnded: true } : { respondedAtMs: intent.clock.now() };
+        await store.recoveries.changeOrders(recovery.runUuid, [[original, { ...keepOff, ...change }]]);
+      }
+    }
+    for (const [uuid, group] of groupBy(due, ({ recovery }) => recovery.runUuid))
+      await this.#turnOff(cluster, uuid, group);
+  }
+
+  async #decide({ vmid, keepOff }: OrderedOriginal, records: FleetRecords): Promise<'act' | 'wait' | 'end'> {
+    const { intent, store } = this.#options;
+    const nowMs = intent.clock.now();
+    const { respondedAtMs = nowMs, runUuids } = keepOff;
+    if (nowMs - respondedAtMs >= orderLifetimeMs) return 'end';
+    const checks = records.clusters[0]?.checks;
+    const isActive = checks?.returnedOriginals?.includes(vmid) === true;
+    const lastUuid = runUuids.at(-1);
+    const last = lastUuid === undefined ? null : await store.runs.find(lastUuid);
+    if (last !== null) {
+      const wasStopped = last.items.some(
+        (item) => item.vmid === vmid && item.op !== 'set_boot' && item.status === 'succeeded',
+      );
+      // Whoever starts it after that means to.
+      if (wasStopped) return 'end';
+      if (nowMs - (last.run.ended_at_ms ?? nowMs) < retryMs) return 'wait';
+    } else if (!isActive && checks?.originalsStayingOff?.includes(vmid)) return 'end';
+    if (runUuids.length >= maxRuns) return 'end';
+    return isActive && !checks?.originalsWithUnknownCopy?.includes(vmid) ? 'act' : 'wait';
+  }
+
+  async #turnOff(
+    cluster: IntentCluster,
+    recoveryUuid: string,
+    due: readonly OrderedOriginal[],
+  ): Promise<void> {
+    const { intent, store } = this.#options;
+    const copies = new CopyReader(cluster.api.copySources);
+    const { steps } = await planRetirement(cluster, due, copies, allClusters, { removesNothing: true });
+    if (steps.length === 0) return;
+    const runUuid = randomUUID();
+    const changes = due
+      .filter((original) => steps.some(({ vmid }) => vmid === original.vmid))
+      .map((original) => {
+        const { respondedAtMs = intent.clock.now(), runUuids } = original.keepOff;
+        const order: KeepOffOrder = { respondedAtMs, runUuids: [...runUuids, runUuid] };
+        return [original, order] as const;
+      });
+    // Another aggregator may have been faster.
+    if (!(await store.recoveries.changeOrders(recoveryUuid, changes))) return;
+    const actor = internalActor('proxbox', `recovery/${recoveryUuid}`, cluster.key);
+    await intent.operate.start(cluster, actor, { runUuid, steps, concurrency });
+  }
+}
+
+function hasOpenOrder(original: RecoveredGuest): original is OrderedOriginal {
+  return original.keepOff !== undefined && original.keepOff.hasEnded !== true;
+}
+
+/** A cluster that responds without the original has been reinstalled, or has deleted it. */
+function isHostResponding(records: FleetRecords, vmid: number): boolean {
+  if (clusterProblem(records) !== null) return false;
+  const guest = records.guests.find((other) => other.vmid === vmid);
+  return (
+    guest === undefined || records.nodes.some(({ name, online }) => name === guest.node && online === true)
+  );
+}
