@@ -2,7 +2,7 @@ import type { ProtectionLevel } from '../../contract/intent/protection.ts';
 import { UserFacingError } from '../../ui/host/userFacingError.ts';
 import { clusterKeyOf } from '../../ui/tree/treeIds.ts';
 import { settingMessages } from './settingMessages.ts';
-import { protectionEntries, strictestLevel } from './strictestSetting.ts';
+import { protectionEntries, strictestLevel } from './strictestLevel.ts';
 import { getOwnAndMerged, isRemoteSetting, setUserSetting } from './userSettings.ts';
 
 /** Reads and saves the protection level of a cluster. */

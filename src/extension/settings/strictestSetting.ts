@@ -1,8 +1,3 @@
-import {
-  chosenProtectionSchema,
-  type ProtectionLevel,
-  strictestProtection,
-} from '../../contract/intent/protection.ts';
 import type { OwnAndMerged } from './settingSources.ts';
 
 /** Chooses the stricter of the user's own value and the one that remote settings supply. An invalid value counts as the default. */
@@ -28,18 +23,4 @@ export function shortestDelay(
 export function lowestSeverity(values: OwnAndMerged): (typeof minSeverities)[number] {
   const chosen = values.map((value) => minSeverities.find((severity) => severity === value) ?? 'info');
   return minSeverities.find((severity) => chosen.includes(severity)) ?? 'info';
-}
-
-/** Returns the levels in a value of `proxbox.protection`, by cluster. */
-export function protectionEntries(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? { ...value } : {};
-}
-
-/** Returns the stricter level of a cluster. Only `protected` is stricter than no level, which also asks for the cluster's name. */
-export function strictestLevel(values: OwnAndMerged, clusterKey: string): ProtectionLevel | null {
-  const [own = null, merged = null] = values.map((value) => {
-    const level = protectionEntries(value)[clusterKey];
-    return level === undefined ? null : (chosenProtectionSchema.parse(level) ?? 'protected');
-  });
-  return own === null && merged !== 'protected' ? null : strictestProtection(own, merged);
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { ownAndMerged } from '../../../src/extension/settings/settingSources.ts';
+import { strictestLevel } from '../../../src/extension/settings/strictestLevel.ts';
 import {
   isOnInEither,
   lowestSeverity,
   shortestDelay,
-  strictestLevel,
 } from '../../../src/extension/settings/strictestSetting.ts';
 
 const withRemote = (own: unknown, remote: unknown) =>
