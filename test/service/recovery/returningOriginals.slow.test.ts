@@ -84,6 +84,30 @@ describe('the originals on a host that returns', function () {
     ]);
   });
 
+  it('keep running if their copy runs without a network', async () => {
+    await loseSingleHost();
+    await recover(site, toSpare);
+    const { config } = site.spare.guest(100);
+    config.set('net0', `${config.get('net0')},link_down=1`);
+    await setPower(site, true, site.nodes, 300_000);
+    assert.deepEqual([100, 101].map(stateOf), [
+      ['running', true],
+      ['stopped', false],
+    ]);
+  });
+
+  it('are turned off once their cluster has quorum, however long that takes', async () => {
+    site = new Site({ nodes: 3, guests: 3, ha: 0, storage: 'local-zfs' });
+    site.addSpare({ nodes: 1, guests: 0 });
+    attachBackups(site.spare.actualState, site.actualState, 'pbs');
+    await watchSite(site);
+    await setPower(site, false);
+    await recover(site, toSpare);
+    await setPower(site, true, ['sim-n01'], 900_000);
+    await setPower(site, true, ['sim-n02'], 300_000);
+    assert.deepEqual(stateOf(100), ['stopped', false]);
+  });
+
   it('keep running if write access was off at the return', async () => {
     await loseSingleHost();
     await recover(site, toSpare);

@@ -4,7 +4,7 @@ import type { Notice } from '../../../alarms/notifications/noticeKinds.ts';
 import { notificationTextMessages as messages } from '../../../alarms/notifications/notificationTextMessages.ts';
 import type { Store } from '../../../store/store.ts';
 
-/** Returns a notice for each run that has turned off originals without a click. It names no guest twice. */
+/** Returns a notice for each run that has turned off originals without a click.. */
 export async function keptOffNotices(
   { recoveries, runs }: Pick<Store, 'runs'> & { readonly recoveries: Pick<Store['recoveries'], 'list'> },
   sinceMs: number,
@@ -12,15 +12,17 @@ export async function keptOffNotices(
   const notices: Notice[] = [];
   for (const { guests, source } of await recoveries.list({ isDrill: false })) {
     const recent = guests.filter(({ keepOff }) => (keepOff?.respondedAtMs ?? 0) >= sinceMs);
-    const announced = new Set<number>();
     for (const uuid of new Set(recent.flatMap(({ keepOff }) => keepOff?.runUuids ?? []))) {
       const { run, items = [] } = (await runs.find(uuid)) ?? {};
-      const changed = recent.filter(
-        ({ vmid }) =>
-          !announced.has(vmid) && items.some((item) => item.vmid === vmid && item.status === 'succeeded'),
-      );
+      const changed = recent.filter(({ vmid }) => {
+        const own = items.filter((item) => item.vmid === vmid);
+        // A stop follows every shutdown, so only a failed shutdown does not matter.
+        const isOff = own.every(
+          ({ op, status }) => op === 'shutdown' || status === 'succeeded' || status === 'skipped',
+        );
+        return isOff && own.some(({ status }) => status === 'succeeded');
+      });
       if (run?.ended_at_ms == null || changed.length === 0) continue;
-      for (const { vmid } of changed) announced.add(vmid);
       const subject = formatNameList(changed.map(guestLabel), 3);
       notices.push({
         id: `originalsKeptOff run:${uuid}`,

@@ -90,11 +90,15 @@ export class OriginalKeeper {
     for (const original of reachable) {
       const { keepOff, recovery } = original;
       const verdict = isReadOnly ? 'end' : await this.#decide(original, records);
-      if (verdict === 'act') due.push(original);
-      else if (verdict === 'end' || (keepOff.respondedAtMs === undefined && !recovery.isRunning)) {
-        const change = verdict === 'end' ? { hasEnded: true } : { respondedAtMs: intent.clock.now() };
-        await store.recoveries.changeOrders(recovery.runUuid, [[original, { ...keepOff, ...change }]]);
-      }
+      const isFirstResponse = keepOff.respondedAtMs === undefined && !recovery.isRunning;
+      const order: KeepOffOrder = {
+        ...keepOff,
+        ...(isFirstResponse && { respondedAtMs: intent.clock.now() }),
+        ...(verdict === 'end' && { hasEnded: true }),
+      };
+      if (isFirstResponse || verdict === 'end')
+        await store.recoveries.changeOrders(recovery.runUuid, [[original, order]]);
+      if (verdict === 'act') due.push({ ...original, keepOff: order });
     }
     for (const [uuid, group] of groupBy(due, ({ recovery }) => recovery.runUuid))
       await this.#turnOff(cluster, uuid, group);
@@ -128,7 +132,7 @@ export class OriginalKeeper {
   ): Promise<void> {
     const { intent, store } = this.#options;
     const copies = new CopyReader(cluster.api.copySources);
-    const { steps } = await planRetirement(cluster, due, copies, allClusters, { removesNothing: true });
+    const { steps } = await planRetirement(cluster, due, copies, allClusters, { isUnattended: true });
     if (steps.length === 0) return;
     const runUuid = randomUUID();
     const changes = due
@@ -149,9 +153,9 @@ function hasOpenOrder(original: RecoveredGuest): original is OrderedOriginal {
   return original.keepOff !== undefined && original.keepOff.hasEnded !== true;
 }
 
-/** A cluster that responds without the original has been reinstalled, or has deleted it. */
+/** Without quorum, a host starts no guest and accepts no change. A cluster that lacks the original has no need for its order. */
 function isHostResponding(records: FleetRecords, vmid: number): boolean {
-  if (clusterProblem(records) !== null) return false;
+  if (clusterProblem(records) !== null || records.clusters[0]?.quorum.state === 'notQuorate') return false;
   const guest = records.guests.find((other) => other.vmid === vmid);
   return (
     guest === undefined || records.nodes.some(({ name, online }) => name === guest.node && online === true)

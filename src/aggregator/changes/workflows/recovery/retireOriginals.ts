@@ -9,6 +9,7 @@ import type { Originals } from '../../../../contract/operate/recovery.ts';
 import { bootOffCommand } from '../../../../domain/backups/guestCommands.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
+import { isDisconnected } from '../../../../pve/guestConfig.ts';
 import type { RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
 import { includesGuest } from '../../checks/guards/backups/jobRetention.ts';
 import {
@@ -43,16 +44,16 @@ interface Retirement {
 /**
  * Returns the originals that may still exist, and the steps for those that need any. Rejects with `HttpFailure`.
  *
- * With `removesNothing`, the originals stay in HA and in their backup jobs.
+ * With `isUnattended`, an original stays in HA and in its backup jobs, and is left alone unless its copy runs with a network.
  */
 export async function planRetirement(
   { api, users }: IntentCluster,
   recovered: readonly RecoveredGuest[],
   copies: CopyReader,
   limit: ClusterLimit,
-  { removesNothing = false } = {},
+  { isUnattended = false } = {},
 ): Promise<Retirement> {
-  const jobs = recovered.length === 0 || removesNothing ? [] : await pveApi.backupJobs.readAll(api);
+  const jobs = recovered.length === 0 || isUnattended ? [] : await pveApi.backupJobs.readAll(api);
   const rows: (Omit<Originals['originals'][number], 'actions'> &
     Pick<RecoveredGuest, 'kind'> & { actions: Action[] })[] = [];
   let uncheckedCount = 0;
@@ -90,7 +91,10 @@ export async function planRetirement(
     );
     const actions =
       original.found && isChecked && !isInUse ? actionsFor(original.found, original.state, jobs) : [];
-    const allowed = actions.filter(([, { operation }]) => !removesNothing || operation !== 'remove_from_ha');
+    const isReplaced = copy.state === 'running' && copy.found && !isDisconnected(copy.found.config.nics);
+    const allowed = isUnattended
+      ? actions.filter(([, { operation }]) => isReplaced && operation !== 'remove_from_ha')
+      : actions;
     rows.push({ vmid, kind, name, text, actions: allowed });
   });
   rows.sort((a, b) => a.vmid - b.vmid);
