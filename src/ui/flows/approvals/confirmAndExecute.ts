@@ -64,8 +64,9 @@ export async function executeConfirmed(
     if (!deepEqual(confirmedFacts(preview), confirmedFacts(request)))
       throw new UserFacingError(messages.changedSinceConfirmation({ guest: requestGuestLabel(request) }));
     const risks = risksIn(preview.ranked_findings);
-    // The user has confirmed the loss of the guest's disks, including one that only its process still holds.
-    if (needsShutdown(preview)) await shutDown(context, access, request, [...risks, 'data_loss']);
+    // A deletion includes a disk that only the guest's process still holds. A restore or a rollback can fail, so it does not.
+    const lost = request.action === 'destroy' ? (['data_loss'] as const) : [];
+    if (needsShutdown(preview)) await shutDown(context, access, request, [...risks, ...lost]);
     await startExecution(context, chosen, risks);
   } catch (error) {
     await withdraw(context, active, request.id);

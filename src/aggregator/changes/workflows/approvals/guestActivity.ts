@@ -124,7 +124,10 @@ export class ActivityReader {
       pveApi.nodeTasks.readAll(this.#api, { node, vmid: this.#record.vmid, source: 'all', limit: maxTasks }),
       this.#canAudit(node),
     ]);
-    if (this.#now() >= approvalDeadlineMs(this.#record, this.#api))
+    // The precaution of an overwrite can take longer than an approval lasts.
+    const { state, executed_at_ms: executedAtMs, target } = this.#record;
+    const startedAtMs = state === 'executing' && target?.backup !== undefined ? executedAtMs : null;
+    if ((startedAtMs ?? this.#now()) >= approvalDeadlineMs(this.#record, this.#api))
       throw unreadable(node, messages.approvalTooOld());
     if (!canAudit && !this.#api.onlyMyGuests) throw unreadable(node, messages.tasksHidden({ node }));
 

@@ -3,6 +3,7 @@ import { volumesOf } from '../../../../base/guestDisk.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
+import { pveApi } from '../../../../pve/api/pveApi.ts';
 import { verificationTimeOf } from '../../../collect/backups/judgeBackups.ts';
 import { backupNameOf, checksOf, lastCheckOf } from '../../../collect/backups/testedBackups.ts';
 import type { RunStore } from '../../../store/repositories/runRepository.ts';
@@ -117,6 +118,15 @@ async function planBackup(context: PlanContext): Promise<Precaution | string> {
   const replaced = new Set(backup.config.disks.flatMap(({ key, hasData }) => (hasData ? [key] : [])));
   const excluded = disks.find(({ key, isBackedUp }) => !isBackedUp && replaced.has(key));
   if (excluded !== undefined) return messages.diskExcluded({ key: excluded.key });
+  const [last] = await pveApi.nodeTasks.readAll(probe.api, {
+    node: live.node,
+    vmid: subject.vmid,
+    typefilter: 'vzdump',
+    limit: 1,
+  });
+  // Otherwise, a guest whose disk cannot be read could never be overwritten.
+  if (last?.status != null && !/^(?:OK|WARNINGS|RUNNING)/.test(last.status))
+    return messages.lastBackupFailed();
   const neededBytes = Math.min(
     disks.reduce((sum, { sizeBytes }) => sum + (sizeBytes || Number.POSITIVE_INFINITY), 0),
     (backup.listEntry.size_bytes ?? Number.POSITIVE_INFINITY) * growthFactor,

@@ -71,11 +71,13 @@ export const overwriteMessages = defineFindings('overwrite', {
   cannotTest: 'The backup cannot be tested: {reason}',
   cannotBackUp: 'The guest cannot be backed up first: {reason}',
   diskExcluded: 'Its backups exclude {key}.',
+  lastBackupFailed: 'Its last backup failed.',
   noRoomForBackup: 'No backup storage has {size} free.',
   backupSizeUnknown: 'The size of its disks is unknown.',
   unprovenSinceApproval: 'Make room and execute the request again, or reject it and create a new one.',
   testFailed: 'The test of the backup failed.',
-  backupFailed: 'The guest could not be backed up first.',
+  backupFailed:
+    'The guest could not be backed up first. To overwrite it without a backup, reject this request and create a new one.',
 
   guestRemoved:
     'The restore failed: {error}. Proxmox removed {guest}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',

@@ -113,6 +113,16 @@ describe('an overwrite with a backup that nobody has read', () => {
     assert.ok(backupsOf(vmid).includes(backup));
   });
 
+  it('leaves the guest intact if that backup fails, and names the risk in a new request', async () => {
+    const { id, target, vmid, cores } = await request('qemu');
+    leaveFree(900 * 1024 ** 2);
+    await service.admin('/tasks/fault', { kind: 'fail', type: 'vzdump', vmid, error: 'Input/output error' });
+    assert.equal((await execute(await approveRequest(service, id, target))).outcome, 'refused');
+    assert.equal(cores(), '7');
+    await post('tom', `/${id}/reject`, { reason: 'no backup' });
+    assert.deepEqual(risksIn(await findingsOf((await request('qemu', vmid)).id)), ['unproven_backup']);
+  });
+
   it('needs its risk named if there is room for neither', async () => {
     const { id, target, vmid, cores } = await request('qemu');
     leaveFree(1024 ** 2);
