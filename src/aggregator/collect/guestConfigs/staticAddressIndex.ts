@@ -1,4 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
+import { orNull } from '../../../http/orNull.ts';
+import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { PveSource } from '../../../pve/api/reader.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
 import type { RawRow } from '../../../pve/values.ts';
@@ -72,4 +75,11 @@ export class StaticAddressIndex {
       else this.#sharedKeys.delete(key);
     }
   }
+}
+
+/** Whether a bridge has no port, as with NAT. Then it is another network on each node. One that cannot be read is not. */
+export async function isLocalBridge(get: PveSource, node: string, bridge: string): Promise<boolean> {
+  const rows = await orNull(pveApi.network.readAll(get, { node, type: 'any_bridge' }));
+  const row = rows?.find(({ iface }) => iface === bridge);
+  return row?.type === 'bridge' && ['', 'none'].includes(row.bridge_ports?.trim() ?? '');
 }

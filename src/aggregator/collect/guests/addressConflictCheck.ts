@@ -1,9 +1,11 @@
+import { groupBy } from '../../../base/groupBy.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { AddressConflict } from '../../../contract/model/healthChecks.ts';
 import { unlistedVmids } from '../../../contract/model/unlistedObjects.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
 import {
+  isLocalBridge,
   type NetworkAddress,
   networkAddressesOf,
   StaticAddressIndex,
@@ -12,6 +14,8 @@ import { KeyedPoller } from '../polling/keyedPoller.ts';
 
 interface CurrentAddresses {
   readonly addresses: readonly NetworkAddress[];
+  /** The keys of those on a bridge that does not leave the guest's node. */
+  readonly localKeys: readonly string[];
   readonly atMs: number;
 }
 
@@ -55,7 +59,10 @@ export class AddressConflictCheck implements BackgroundCheck {
       for (const vmid of candidates.filter(isRunning)) suspects.add(vmid);
       const used = new Map(candidates.map((vmid) => [vmid, this.#findCurrent(vmid, key)]));
       // A guest stays in a conflict until its configuration disproves that.
-      const vmids = candidates.filter((vmid) => used.get(vmid) ?? reported.includes(vmid));
+      const users = candidates.filter((vmid) => used.get(vmid) ?? reported.includes(vmid));
+      const networkOf = (vmid: number) =>
+        this.#poller.value(String(vmid))?.localKeys.includes(key) ? guests.get(vmid)?.node : '';
+      const vmids = [...groupBy(users, networkOf).values()].filter((group) => group.length > 1).flat();
       const found = earlier.get(key) ?? [...used.values()].find(Boolean);
       return found && vmids.length > 1 ? { ...found, vmids: vmids.sort((a, b) => a - b) } : [];
     });
@@ -81,6 +88,10 @@ export class AddressConflictCheck implements BackgroundCheck {
     const config = await pveApi.guestConfig.read(get, { node, kind, vmid, current: 1 });
     if (!('digest' in config)) return null;
     this.index.record({ vmid, kind }, config);
-    return { addresses: networkAddressesOf(kind, config), atMs: clock.monotonicMs() };
+    const addresses = networkAddressesOf(kind, config);
+    const localKeys: string[] = [];
+    for (const { key, bridge } of addresses)
+      if (this.index.sharedKeys.has(key) && (await isLocalBridge(get, node, bridge))) localKeys.push(key);
+    return { addresses, localKeys, atMs: clock.monotonicMs() };
   }
 }

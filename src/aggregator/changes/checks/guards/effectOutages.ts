@@ -30,8 +30,21 @@ export async function readEffectOutages(
     orNull(effectStopWarnings(probe, effects, subject)),
     orNull(effectUserWarnings(probe, effects, subject, stoppedVmids)),
   ]);
-  const isMeantToStayDown = effects.some(({ kind }) => kind === 'stopGuest');
-  return { stops: stops && (isMeantToStayDown ? stops : stops.map(asStayingDown)), users };
+  if (stops === null || effects.some(({ kind }) => kind === 'stopGuest')) return { stops, users };
+  const isNodeAway = effects.some(({ kind }) => kind === 'takeNodeAway');
+  const marked = stops.map(async (warning) =>
+    isNodeAway && (await orNull(staysOffAfterBoot(probe, warning.subject?.vmid)))
+      ? warning
+      : asStayingDown(warning),
+  );
+  return { stops: await Promise.all(marked), users };
+}
+
+/** Whether neither its node's boot nor HA would start a guest. Rejects with `HttpFailure`. */
+async function staysOffAfterBoot(probe: ClusterProbe, vmid: number | null | undefined): Promise<boolean> {
+  const guest = (await probe.facts()).guests.get(vmid ?? 0);
+  if (guest?.node == null || guest.haState != null) return false;
+  return (await probe.guestConfig(guest.node, guest.kind, guest.vmid)).values.onboot !== '1';
 }
 
 /** Marks the warning about a guest that could not start again as a risk, for a change after which it should run. */

@@ -45,9 +45,11 @@ export async function startOperation(
   state.wait = null;
   step.message = message;
   await context.save();
+  // A guest that the run has stopped already had its address before.
+  const restart = operation.operation === 'start' ? (['address_conflict'] as const) : [];
   await intent.operate.start(cluster, actor, {
     runUuid,
-    steps: [accepting(operation, state.acceptedRisks)],
+    steps: [accepting(accepting(operation, restart), state.acceptedRisks)],
     concurrency: 1,
   });
   return { kind: 'working', message };

@@ -157,6 +157,26 @@ describe('a risk', function () {
         assert.deepEqual([...new Set(risks?.map(({ kind }) => kind))], [row.risk]);
       }));
 
+  it('lets a node reboot with a guest that could not start again, but is not meant to', () =>
+    withSite({ stage: insertMissingImage }, async (site) => {
+      site.guest(100).config.delete('onboot');
+      site.forgetResponses();
+      assert.equal((await byOperation('reboot_node', { node }).previews.check?.(site))?.code, null);
+    }));
+
+  it('sees no conflict between two nodes on a bridge without ports', () =>
+    withSite(
+      { stage: [operate(103, 'status/stop'), giveAddress(103, address), giveAddress(104, address)] },
+      async (site) => {
+        for (const { config } of [site.guest(103), site.guest(104)])
+          config.set('net0', config.get('net0')?.replace('vmbr0', 'vmbr1') ?? '');
+        site.forgetResponses();
+        assert.equal((await byOperation('start', 103).executions?.run?.(site))?.code, null);
+        await site.run(5 * minuteMs);
+        assert.ok(site.aggregator.alarms.all().every(({ kind }) => kind !== 'addressConflict'));
+      },
+    ));
+
   it('refuses a whole document before any of it is applied', () =>
     withSite({ stage: [addToHa(100), removeDisk(100)] }, async (site) => {
       const fields = { ha: { state: 'stopped' }, description: 'retired' };

@@ -5,6 +5,7 @@ import type { ExplainedFinding } from '../../../../../contract/operate/findingCa
 import { orNull } from '../../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../../pve/api/paths.ts';
 import {
+  isLocalBridge,
   type NetworkAddress,
   networkAddressesOf,
 } from '../../../../collect/guestConfigs/staticAddressIndex.ts';
@@ -59,7 +60,11 @@ export async function readAddressRisks(
   for (const { key, address, bridge } of own) {
     const users = index.usersOf(key);
     for (const guest of others.filter((other) => users.includes(other.vmid)))
-      if ((await isRunning(guest)) && (await read(guest)).some((used) => used.key === key))
+      if (
+        (await isRunning(guest)) &&
+        (await read(guest)).some((used) => used.key === key) &&
+        (guest.node === node || !(await isLocalBridge(probe.api, node, bridge)))
+      )
         risks.push(messages.addressTaken.finding({ guest: guestLabel(guest), address, bridge }));
   }
   return risks;
