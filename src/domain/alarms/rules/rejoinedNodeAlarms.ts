@@ -124,9 +124,10 @@ export function guestsAwaitingStart({ source, entry, nowMs }: AlarmContext, node
   const rejoin = source.recentRejoin(nodeId);
   if (rejoin === undefined) return [];
   const node = source.node(nodeId);
-  if (isNotReporting(node))
-    return [...rejoin.affectedGuests].filter((id) => source.guest(id)?.node === node?.name);
-  return [...rejoin.affectedGuests].filter((id) => {
+  // The original of a recovered guest must stay off.
+  const affected = [...rejoin.affectedGuests].filter((id) => source.guest(id)?.isReplaced !== true);
+  if (isNotReporting(node)) return affected.filter((id) => source.guest(id)?.node === node?.name);
+  return affected.filter((id) => {
     const guest = source.guest(id);
     if (guest?.status !== 'stopped' && guest?.status !== 'unknown') return false;
     // The guest has started and stopped again since its node rejoined.
