@@ -8,7 +8,7 @@ import type { StorageRecord } from '../../../../pve/storageRecords.ts';
 import { refersTo, storageRoots, volumeLocations } from '../../../../pve/volumeLocations.ts';
 import type { VolumeReference } from '../../../../pve/volumeReferences.ts';
 import type { ClusterFacts, GuestFacts } from './clusterFacts.ts';
-import type { ClusterProbe } from './clusterProbe.ts';
+import { ClusterProbe } from './clusterProbe.ts';
 
 /** Finds the other guests that use a guest's volumes. Proxmox frees a volume without checking that. */
 
@@ -102,8 +102,15 @@ async function hasHiddenOwner(
   const { guests } = await probe.facts();
   for (const storage of new Set(storages))
     for (const vmid of await probe.diskOwners(node, storage))
-      if (!guests.has(vmid) && (await orNull(probe.isVmidFree(vmid))) === false) return true;
+      if (!guests.has(vmid) && (await orNull(isHidden(probe, vmid)))) return true;
   return false;
+}
+
+/** Reads the list again between two checks of the VMID, because a guest may just have been created or deleted. */
+async function isHidden(probe: ClusterProbe, vmid: number): Promise<boolean> {
+  if (await probe.isVmidFree(vmid)) return false;
+  const later = new ClusterProbe(probe.api);
+  return !(await later.facts()).guests.has(vmid) && !(await later.isVmidFree(vmid));
 }
 
 /** Returns the first of these storages that the token cannot see. One that was removed from Proxmox is not hidden. */
