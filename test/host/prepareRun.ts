@@ -12,19 +12,15 @@ const notificationsOff = Object.fromEntries(
   notificationKinds.map((kind) => [`proxbox.${notificationSettingKey(kind)}`, false]),
 );
 
-/**
- * Creates the workspace and the settings in an empty folder.
- *
- * @param scope where the extension's settings go. The desktop editor has no machine settings.
- */
-export function prepareRun(workDir: string, scope: 'Machine' | 'User') {
+/** Creates the workspace and the settings in an empty folder. Only the user's own settings can mute a notification. */
+export function prepareRun(workDir: string) {
   const workspace = path.join(workDir, 'workspace');
   const dataDir = path.join(workDir, 'data');
   const grepAt = process.argv.indexOf('--grep');
   const editorSettings = { ...quietSettings, 'workbench.reduceMotion': 'on' };
   mkdirSync(workspace);
-  writeSettings(dataDir, 'User', { ...editorSettings, ...(scope === 'User' && notificationsOff) });
-  if (scope === 'Machine') writeSettings(dataDir, scope, notificationsOff);
+  writeSettings(dataDir, 'User', { ...editorSettings, ...notificationsOff });
+  writeSettings(dataDir, 'Machine', {});
   return {
     workspace,
     dataDir,

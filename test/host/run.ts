@@ -12,7 +12,7 @@ import { type EditorServer, startEditorServer } from '../../scripts/lib/editorSe
 import { prepareRun } from './prepareRun.ts';
 
 const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-host-'));
-const { workspace, dataDir, testsPath, env } = prepareRun(workDir, 'Machine');
+const { workspace, dataDir, testsPath, env } = prepareRun(workDir);
 
 /** The editor version to test: the newest, or the oldest that the extension supports. */
 const host = process.argv.includes('--oldest') ? 'oldest' : 'newest';

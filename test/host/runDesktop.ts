@@ -40,7 +40,7 @@ function printResults(file: string): void {
 }
 
 const workDir = mkdtempSync(path.join(tmpdir(), 'proxbox-'));
-const { workspace, dataDir, testsPath, env } = prepareRun(workDir, 'User');
+const { workspace, dataDir, testsPath, env } = prepareRun(workDir);
 const userDataDir = path.resolve(settingsFile(dataDir, 'User'), '..', '..');
 try {
   await runTests({

@@ -128,7 +128,16 @@ for (const version of openedVersions) {
             overwrite.target,
           );
           assert.equal(own.status, 403);
-          await call('decider', 'POST', `${requestRoute}/approve`, overwrite.target);
+          // One administrator has issued both recorded keys, so they count as one person.
+          const permissions = 'view,authorize_deletion_request';
+          const second = await running.keys('create', '--actor', 'second', '--permissions', permissions);
+          await waitUntil(
+            'the approval',
+            async () =>
+              (await running.request(second, 'POST', `${requestRoute}/approve`, overwrite.target)).status ===
+              200,
+            deadlineMs,
+          );
           assert.equal(
             await executeRequest(running, keys.asker ?? '', overwrite.id, overwrite.target),
             'succeeded',
@@ -141,7 +150,20 @@ for (const version of openedVersions) {
           const waitFor = (field: string) =>
             waitUntil(
               field,
-              async () => (await call('asker', 'GET', rollingRoute))[field] ?? undefined,
+              async () => {
+                const update = await call('asker', 'GET', rollingRoute);
+                // The recording restored a guest that this simulation lacks, and its loss pauses the update.
+                if (update.state === 'paused') {
+                  await running.request(
+                    keys.admin ?? '',
+                    'POST',
+                    '/fleet/clusters/lab/lost-guests/dismissals',
+                    {},
+                  );
+                  await running.request(keys.asker ?? '', 'POST', `${rollingRoute}/resume`, {});
+                }
+                return update[field] ?? undefined;
+              },
               deadlineMs,
             ).catch(async (error: Error) => {
               const { state, reason } = await call('asker', 'GET', rollingRoute);

@@ -26,7 +26,11 @@ describe('GET /fleet/backups', () => {
   it('lists the jobs, backups and snapshots of every guest', async () => {
     const { guests, clusters } = await read();
     assert.equal(guests.length, service.collector.snapshot().guests.length);
-    assert.deepEqual([...new Set(guests.map(({ state }) => state))], ['ok']);
+    // The job of `lab` writes to a directory that is no storage.
+    assert.deepEqual(
+      [...new Set(guests.map(({ cluster, state }) => `${cluster} ${state}`))],
+      ['lab noJob', 'prod ok'],
+    );
     assert.deepEqual(
       clusters.map(({ jobs }) => jobs?.map(({ storage }) => storage)),
       [[null], ['pbs']],

@@ -125,6 +125,7 @@ describe('a connection for only my guests', () => {
     await complete(
       await approvedRequest(service, {
         action: 'rollback',
+        accept_risks: ['unchecked'],
         vmid: 701,
         kind: 'qemu',
         node: 'pve1',
@@ -150,6 +151,7 @@ describe('a connection for only my guests', () => {
     await complete(
       await approvedRequest(service, {
         action: 'rollback',
+        accept_risks: ['unchecked'],
         vmid: 703,
         kind: 'qemu',
         node: 'pve2',
@@ -352,7 +354,11 @@ describe('a connection for only my guests', () => {
     let execution: ChangeRequest;
     let id: number;
     before(async () => {
-      execution = await approvedRequest(service, { ...target, action: 'destroy' });
+      execution = await approvedRequest(service, {
+        ...target,
+        action: 'destroy',
+        accept_risks: ['unchecked'],
+      });
       id = Number(execution.route.split('/').at(-2));
     });
 
@@ -369,7 +375,7 @@ describe('a connection for only my guests', () => {
       assert.ok(text.includes(approvalRequestMessages.approvalWindow()), text);
       assert.equal((await intent.approvalRequest(id)).state, 'pending');
       assert.equal(service.deleteRequestCount(), 0);
-      await service.request('tom', 'POST', execution.route.replace('execute', 'approve'), target);
+      await service.request('tom', 'POST', execution.route.replace('execute', 'approve'), execution.body);
       await complete(execution);
     });
   });

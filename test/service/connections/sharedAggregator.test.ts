@@ -359,7 +359,7 @@ describe('the aggregator that windows share', () => {
   it('keeps the thresholds of one profile when a window with the defaults opens later', async () => {
     const first = openWindow({ thresholds: { storage: { warning: 1 } } });
     await first.attached();
-    assert.deepEqual(await reloadsUntilNow(first, {}), ['guards']);
+    assert.deepEqual(await reloadsUntilNow(first, {}), ['sessions']);
   });
 
   it('keeps the current channels while tabs with outdated secrets join, also after the current one has closed', async () => {
@@ -371,7 +371,7 @@ describe('the aggregator that windows share', () => {
     const outdated = openWindow({}, undefined, undefined, true);
     await outdated.attached();
     current.close();
-    assert.deepEqual(await reloadsUntilNow(outdated, {}, true), ['guards']);
+    assert.deepEqual(await reloadsUntilNow(outdated, {}, true), ['sessions']);
     await openWindow().attached();
     await waitUntil(
       'the removal',

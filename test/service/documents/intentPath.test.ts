@@ -398,7 +398,10 @@ describe('plans, applies and approvals over real sockets', () => {
     const filed = await service.request('mira', 'POST', '/intent/deletion-requests', request);
     const route = `/intent/deletion-requests/${Number(filed.body.id)}`;
     for (const step of ['approve', 'execute']) {
-      const taken = await service.request('tom', 'POST', `${route}/${step}`, template);
+      const taken = await service.request('tom', 'POST', `${route}/${step}`, {
+        ...template,
+        accept_risks: ['unchecked'],
+      });
       assert.equal(taken.status, 200, taken.text);
     }
     const { body } = await eventually(

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { ChannelDelivery } from '../../../src/contract/alarms/notificationRoutes.ts';
 import { attachBackups } from '../../../src/simulator/world/disasters.ts';
 import { recordedChannel, Site } from '../../support/alarmLifecycle/site.ts';
-import { recover, setPower, watchSite } from '../../support/recovery/recover.ts';
+import { recover, returnReadOnly, setPower, watchSite } from '../../support/recovery/recover.ts';
 
 const phone = {
   ...recordedChannel,
@@ -41,7 +41,7 @@ describe('the messages of a phone about two simulated clusters', function () {
     await watchSite(site);
     await setPower(site, false);
     await recover(site, { source: 'sim', target: 'spare' });
-    await setPower(site, true, site.nodes, 200_000);
+    await returnReadOnly(site, site.nodes, 200_000);
 
     const copies = 'guestDuplicated cluster:spare';
     assert.partialDeepStrictEqual((await explain(copies)).channels, [

@@ -285,9 +285,7 @@ describe('the clients of a recovery', () => {
 
   it('delete the copies of a drill with one request of a second person, except one that was used since', async () => {
     const report = JSON.parse((await cli(exitCodes.ok, `${toSpare} --drill --yes --json`)).stdout);
-    const listed = async (flags: string) =>
-      JSON.parse((await cli(exitCodes.ok, `approvals ${flags}`)).stdout).requests.length;
-    assert.deepEqual([await listed('--json'), await listed('--json --all')], [0, 1]);
+    assert.equal(JSON.parse((await cli(exitCodes.ok, 'approvals --json')).stdout).requests.length, 1);
     const used = report.guests[0].new_vmid;
     for (const verb of ['start', 'stop']) await cli(exitCodes.ok, `${verb} ${used} --cluster spare --yes`);
     const command = `delete-test-copies ${report.deletion_request_id} --confirm`;

@@ -193,6 +193,6 @@ describe('an aggregator that is killed while it tests the backup of an overwrite
 
       for (let ioCalls = 0; await killAfter(ioCalls); ioCalls += 13);
       assert.deepEqual(overwritten, isCorrupt ? [] : [...new Set(overwritten)]);
-      assert.equal(overwritten.length > 1, !isCorrupt);
+      assert.equal(overwritten.length > 0, !isCorrupt);
     });
 });

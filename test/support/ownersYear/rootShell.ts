@@ -1,6 +1,7 @@
 import { delay } from '../../../src/base/clock.ts';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { orNull } from '../../../src/http/orNull.ts';
+import { pveApi } from '../../../src/pve/api/pveApi.ts';
 import { sendDestroy } from '../../../src/pve/pveClient.ts';
 import type { SimulatedCluster } from '../alarmSimulation/simulatedCluster.ts';
 import { type Options, parseCommand } from '../parseCommand.ts';
@@ -66,7 +67,11 @@ export class RootShell {
       steps.push(() => command(words.slice(name.split(' ').length), options, node));
     }
     try {
-      for (const step of steps) await step();
+      let reply: unknown;
+      for (const step of steps) {
+        await this.#waitForTask(reply);
+        reply = await step();
+      }
       return { status: 'done' };
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
@@ -82,6 +87,14 @@ export class RootShell {
         guest.config.delete('onboot');
         guest.onboot = false;
       }
+  }
+
+  /** In a shell, Proxmox runs a task in the foreground, so the next command follows its end. */
+  async #waitForTask(reply: unknown): Promise<void> {
+    if (typeof reply !== 'string' || !reply.startsWith('UPID:')) return;
+    const { operatorApi, clock } = this.#cluster;
+    const task = { node: reply.split(':')[1] ?? '', upid: reply };
+    while ((await pveApi.taskStatus.read(operatorApi, task)).status === 'running') await delay(clock, 1_000);
   }
 
   async #waitUntilGone(path: string): Promise<void> {

@@ -195,7 +195,7 @@ describe('a guest that could not start again', function () {
       assert.deepEqual([reboot.verdict, reboot.reason], [reason === null ? 'ready' : 'refused', reason]);
       const shutdown = await check('shutdown', { vmid });
       const warning = alarm[0] === 'disk' ? obstacleMessages.stopLosesData : obstacleMessages.wouldStayDown;
-      assert.equal(shutdown.verdict, 'ready');
+      assert.equal(shutdown.verdict, alarm[0] === 'disk' ? 'refused' : 'ready');
       assert.match(shutdown.notes?.[0] ?? '', messagePattern(warning, {}));
     });
 

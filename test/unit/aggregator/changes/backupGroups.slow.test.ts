@@ -192,12 +192,24 @@ describe('the backups of a storage by guest', () => {
     assert.ok(!(await isRefused(source, { old_backups: true })));
   });
 
-  it('of a guest that has vanished alone are kept if the approval named another doubt', async () => {
+  it('of a guest that has vanished alone cannot be deleted', async () => {
     const backup = await addGuest(300, 'wiki');
     await addGuest(301, 'mail');
     await addGuest(302, 'docs2');
     await saveGuests();
     site.actualState.guests.delete(300);
+    await saveGuests();
+    assert.ok(await isRefused(backup));
+  });
+
+  it('of a guest that has vanished before it was saved are kept if the approval named another doubt', async () => {
+    await addGuest(301, 'mail');
+    await addGuest(302, 'docs2');
+    await saveGuests();
+    await site.stop();
+    const backup = await addGuest(300, 'wiki');
+    site.actualState.guests.delete(300);
+    await site.start();
     await saveGuests();
     const approved = await approveOptional();
     assert.ok(

@@ -10,6 +10,9 @@ import { type FakeClock, settle } from '../../../support/fakeClock.ts';
 import { actorNamed, type FakeCluster, settingsWith } from './fakeCluster.ts';
 import type { MemoryJournal, MemoryStore } from './memoryStore.ts';
 
+/** The methods that return cached data at once, without I/O. */
+const cachedGetters: readonly PropertyKey[] = ['staticAddresses', 'knownHardware'];
+
 /**
  * Simulates a process that is killed before or right after its nth I/O call. From then on, nothing that it awaits
  * ever resolves.
@@ -49,7 +52,7 @@ export class KillSwitch {
     return new Proxy(inner, {
       get: (target, name) => {
         const value: unknown = Reflect.get(target, name);
-        if (typeof value !== 'function') return value;
+        if (typeof value !== 'function' || cachedGetters.includes(name)) return value;
         return (...args: unknown[]) => {
           const call = () => Promise.resolve(Reflect.apply(value, target, args));
           return this.isDead || this.#isCounted(String(name)) ? this.intercept(call) : call();
