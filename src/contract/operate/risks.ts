@@ -9,7 +9,7 @@ import { outageRiskKinds } from '../model/nodeOutage.ts';
  * - `storage_users`: guests will lose the storage that another guest serves.
  * - `address_conflict`: a guest will start with the address of a running guest.
  * - `system_disk`: a backup will be written to a node's system disk, because its storage is not mounted.
- * - `unproven_backup`: a backup that nobody has read will overwrite a guest, with no room to test it or to save the guest.
+ * - `unproven_backup`: an unverified backup will overwrite a guest, with no room to test it or to save the guest.
  * - `unchecked`: the API token lacks a privilege to check whether other data will be lost.
  */
 export const riskKinds = [

@@ -14,7 +14,7 @@ import { approveRequest, type ChangeRequest, worldOf } from '../operations/proxm
 const node = 'pve1';
 const requests = '/intent/deletion-requests';
 
-describe('an overwrite with a backup that nobody has read', () => {
+describe('an overwrite with an unverified backup', () => {
   let service: IntentService;
   let world: SimCluster;
   let nextVmid = 600;

@@ -22,7 +22,7 @@ import type { LiveGuest } from '../approvals/guestSnapshot.ts';
 import type { Precaution, PrecautionStep, Precautions } from '../approvals/precaution.ts';
 import { mapReadErrors, type OperationService } from './operationService.ts';
 
-/** Chooses between a test restore and a backup of the guest, before an overwrite with a backup that nobody has read. */
+/** Chooses between a test restore and a backup of the guest, before an overwrite with an unverified backup. */
 
 /** How long a verification or a test is taken as evidence that a backup can be read. */
 const proofLifetimeSeconds = 7 * 24 * 3_600;
