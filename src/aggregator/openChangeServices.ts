@@ -4,7 +4,7 @@ import type { BackgroundOptions, CoreServices } from './backgroundServices.ts';
 import { createActorLookup } from './changes/facts/actorLookup.ts';
 import { ConsoleService } from './changes/workflows/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/workflows/intentService.ts';
-import { OriginalKeeper } from './changes/workflows/recovery/originalKeeper.ts';
+import { OriginalShutdownService } from './changes/workflows/recovery/originalShutdownService.ts';
 import { createClusterLookup } from './changes/workflows/rolling/rollingClusters.ts';
 import { RollingService } from './changes/workflows/rolling/rollingService.ts';
 import { type NetBoxServicesOptions, openNetBoxServices } from './openNetBoxServices.ts';
@@ -25,7 +25,7 @@ export function openChangeServices(options: ChangeServicesOptions): ChangeServic
   const originals =
     proxmox &&
     writeServices &&
-    new OriginalKeeper({ intent: proxmox.intent, store: writeServices.store, collector, logger });
+    new OriginalShutdownService({ intent: proxmox.intent, store: writeServices.store, collector, logger });
   const netbox = openNetBoxServices({ ...options, intent: proxmox?.intent ?? null });
   return {
     proxmox,

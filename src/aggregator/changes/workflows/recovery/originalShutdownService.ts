@@ -26,7 +26,7 @@ const maxRuns = 4;
 const retryMs = 10_000;
 const concurrency = 10;
 
-export interface OriginalKeeperOptions {
+export interface OriginalShutdownServiceOptions {
   readonly intent: IntentService;
   readonly store: Pick<Store, 'recoveries' | 'runs'>;
   readonly collector: Pick<FleetCollector, 'onDidChange' | 'records'>;
@@ -39,13 +39,13 @@ type OrderedOriginal = RecoveredGuest & { readonly keepOff: KeepOffOrder };
  * Turns off the originals of recovered guests when their host returns, as the confirmation of their recovery has ordered.
  * It acts only on those that the alarm `originalReturned` names, and whose copy is running.
  */
-export class OriginalKeeper {
-  readonly #options: OriginalKeeperOptions;
+export class OriginalShutdownService {
+  readonly #options: OriginalShutdownServiceOptions;
   /** The round in progress for each cluster. */
   readonly #rounds = new Map<string, Promise<void>>();
   #subscription: Disposable | undefined;
 
-  constructor(options: OriginalKeeperOptions) {
+  constructor(options: OriginalShutdownServiceOptions) {
     this.#options = options;
   }
 
