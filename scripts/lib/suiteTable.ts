@@ -43,7 +43,7 @@ export const suites: Readonly<Record<string, Suite>> = {
   oldest: { files: 'test/host', program: ['test/host/run.ts', '--oldest'], cores: 0.75, isVerbose: true },
   smoke: { files: 'test/e2e/start.test.ts', cores: 0.5, isVerbose: true },
   service: { files: 'test/service', processes: 4, cores: 0.5, writesDatabases: true, isVerbose: true },
-  released: { files: 'test/released', timeoutMs: 240_000, cores: 1 },
+  released: { files: 'test/released', timeoutMs: 240_000, cores: 0.75, writesDatabases: true },
   unit: { files: 'test/unit', processes: 2, cores: 1 },
   webview: { files: 'test/webview', processes: 2, cores: 1 },
   browser: { files: 'test/browser', timeoutMs: 180_000, cores: 1 },

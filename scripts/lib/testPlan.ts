@@ -33,16 +33,17 @@ export function planTests(args: readonly string[], lastRun?: TestPlan): TestPlan
   const repeated = args[0] === 'failed' ? lastRun : undefined;
   const namedFiles = mochaArgs.filter((arg) => arg.endsWith('.ts')).map(toProjectPath);
   const options = mochaArgs.filter((arg) => !arg.endsWith('.ts'));
+  const rotation = repeated?.rotation ?? (testRuns[run].takesSamples ? chooseRotation() : null);
   const filesOf = (name: string): readonly string[] => {
     if (namedFiles.length > 0) return namedFiles;
     const remaining = repeated?.files[name];
     if (remaining !== undefined) return remaining.filter((file) => existsSync(path.join(rootDir, file)));
     const folder = suites[name]?.files;
-    return folder === undefined ? [] : selectFiles(folder, run);
+    return folder === undefined ? [] : selectFiles(folder, run, rotation ?? 0);
   };
   return {
     run,
-    rotation: repeated?.rotation ?? (testRuns[run].takesSamples ? chooseRotation() : null),
+    rotation,
     mochaOptions: options.length > 0 ? options : (repeated?.mochaOptions ?? []),
     files: Object.fromEntries(names.map((name) => [name, filesOf(name)])),
   };

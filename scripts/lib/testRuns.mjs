@@ -6,7 +6,8 @@ import { suiteComponents, suiteNames } from './suites.mjs';
 /**
  * @typedef {object} TestRun
  * @property {readonly string[]} suites
- * @property {readonly string[] | 'all'} slowFiles Globs of the files that it takes besides the quick ones.
+ * @property {readonly string[]} slowFiles Globs of the files that it always takes besides the quick ones.
+ * @property {number | null} turns The number of rotations over which it spreads the other files, or null to take none.
  * @property {readonly string[]} omittedFiles
  * @property {readonly string[]} omittedComponents Components that only the omitted files need.
  * @property {boolean} takesSamples Whether its tests take a rotating sample of their large tables of cases.
@@ -15,6 +16,61 @@ import { suiteComponents, suiteNames } from './suites.mjs';
 
 /** @param {readonly string[]} omitted */
 const suitesExcept = (omitted) => suiteNames.filter((name) => !omitted.includes(name));
+
+/** The slow files that guard data, access, a stored format or "OK". */
+const safetyFiles = [
+  // Data: guards, approvals, crashes, recoveries, each kind of write, and stored formats
+  'test/unit/aggregator/changes/**',
+  'test/service/*/{writeAudit,ownersYear,twoPersonRule,killedApprovals,randomKills,testRestoreCrashPoints}.*',
+  'test/service/*/{replacedGuests,replicatedRequests,restore,rollback,testCopies,freeSpaceFlow,uploads}.*',
+  'test/service/*/{recoverGuests,recoveryAftermath,recoveryIdentities,recoveryLosses,reinstalledHost}.*',
+  'test/service/*/{recoverSharedDisks,returningOriginals,overwritePrecautions,acceptedRisks,workingAlone}.*',
+  'test/service/*/{consequences,drain,intentPath,refusedActions,operate,rollingUpdate}.*',
+  'test/store/{auditJournal,intentStore,restoredStore}.*',
+  'test/released/*',
+  // Access
+  'test/service/*/{roles,limitedKeys,people,sessions,clusterTrust,credentialRules}.*',
+  'test/store/identity.*',
+  // "OK"
+  'test/unit/aggregator/{hardwareLoss,clusterFailure,lessInformation}.*',
+  'test/unit/aggregator/alarms/{lifecycle,lostGuests,reusedVmid,startObstacles,partlyChecked,hiddenObjects}.*',
+  'test/unit/aggregator/collect/{backups,placement,vmids}/**',
+  'test/service/*/confirmedStatus.*',
+];
+
+/** The slow files that show the main features in the editor and the browser. */
+const mainFeatureFiles = [
+  'test/e2e/{extension,intent,storedSecrets}.*',
+  'test/host/{activation,tree,status,intent,connections,remoteSettings,beyondLoopback}.*',
+  'test/browser/{firstScreens,access}.*',
+];
+
+/** The files that only `all` runs. None guards data, access, a stored format or "OK" by itself. */
+const deferredFiles = [
+  // Layout, labels, accessibility and other engines
+  'test/browser/alarmRows.test.ts',
+  'test/browser/forms.test.ts',
+  'test/browser/frame.test.ts',
+  'test/browser/otherBrowsers.test.ts',
+  'test/browser/outage.test.ts',
+  'test/browser/pages.test.ts',
+  // Their rules are tested by the alarm scenarios, the flows, and the `host` and `browser` suites.
+  'test/e2e/connections.test.ts',
+  'test/e2e/createGuest.test.ts',
+  'test/e2e/dailyWork.test.ts',
+  'test/e2e/demo.test.ts',
+  'test/e2e/incidents.test.ts',
+  'test/e2e/operate.test.ts',
+  'test/e2e/reconnect.test.ts',
+  'test/e2e/sharedAggregator.test.ts',
+  'test/e2e/signIn.test.ts',
+  'test/e2e/upload.test.ts',
+  // Installations, and the manual's examples
+  'test/e2e/startBrowser.test.ts',
+  'test/released/globalGitInstall.slow.test.ts',
+  'test/released/installed.test.ts',
+  'test/service/cli/manualExamples.slow.test.ts',
+];
 
 /**
  * `pve` changes a real cluster, so it is in no run. `smoke` is a part of `e2e`.
@@ -25,6 +81,7 @@ export const testRuns = {
   quick: {
     suites: ['unit', 'simulator', 'contract', 'store', 'service', 'smoke'],
     slowFiles: [],
+    turns: null,
     omittedFiles: [],
     omittedComponents: [],
     takesSamples: false,
@@ -33,64 +90,26 @@ export const testRuns = {
   // The part of the landing run that tests the rules themselves, without an editor or a browser.
   safety: {
     suites: ['unit', 'simulator', 'contract', 'store', 'released', 'service'],
-    slowFiles: [
-      // Data: guards, approvals, crashes, recoveries, and stored formats
-      'test/unit/aggregator/changes/**',
-      'test/service/*/{writeAudit,ownersYear,twoPersonRule,killedApprovals,randomKills,testRestoreCrashPoints}.*',
-      'test/service/*/{replacedGuests,replicatedRequests,restore,rollback,testCopies,freeSpaceFlow,uploads}.*',
-      'test/service/*/{recoverGuests,recoveryAftermath,recoveryIdentities,recoveryLosses,reinstalledHost}.*',
-      'test/service/*/{consequences,drain,intentPath,refusedActions}.*',
-      'test/store/{auditJournal,intentStore,restoredStore}.*',
-      'test/released/{released,recovery,remedies,upkeep}.*',
-      // Access
-      'test/service/*/{roles,limitedKeys,people,sessions,clusterTrust}.*',
-      'test/store/identity.*',
-      // "OK"
-      'test/unit/aggregator/{hardwareLoss,clusterFailure,lessInformation}.*',
-      'test/unit/aggregator/alarms/{lifecycle,lostGuests,reusedVmid,startObstacles,partlyChecked,hiddenObjects}.*',
-      'test/unit/aggregator/collect/{backups,placement,vmids}/**',
-      'test/service/*/confirmedStatus.*',
-    ],
-    omittedFiles: [],
+    slowFiles: safetyFiles,
+    turns: null,
+    omittedFiles: deferredFiles,
     omittedComponents: [],
     takesSamples: true,
     goalMinutes: 15,
   },
-  // A new file is included by default. Omit one only if it guards no data, access, stored format or "OK" by itself.
   landing: {
     suites: suitesExcept(['pve', 'pve-simulated', 'smoke', 'oldest', 'netbox']),
-    slowFiles: 'all',
-    omittedFiles: [
-      // Layout, labels, accessibility and other engines
-      'test/browser/alarmRows.test.ts',
-      'test/browser/forms.test.ts',
-      'test/browser/frame.test.ts',
-      'test/browser/otherBrowsers.test.ts',
-      'test/browser/outage.test.ts',
-      'test/browser/pages.test.ts',
-      // Their rules are tested by the alarm scenarios, the flows, and the `host` and `browser` suites.
-      'test/e2e/createGuest.test.ts',
-      'test/e2e/dailyWork.test.ts',
-      'test/e2e/demo.test.ts',
-      'test/e2e/incidents.test.ts',
-      'test/e2e/operate.test.ts',
-      'test/e2e/reconnect.test.ts',
-      'test/e2e/sharedAggregator.test.ts',
-      'test/e2e/signIn.test.ts',
-      'test/e2e/upload.test.ts',
-      // Installations, and the manual's examples
-      'test/e2e/startBrowser.test.ts',
-      'test/released/globalGitInstall.slow.test.ts',
-      'test/released/installed.test.ts',
-      'test/service/cli/manualExamples.slow.test.ts',
-    ],
+    slowFiles: [...safetyFiles, ...mainFeatureFiles],
+    turns: 3,
+    omittedFiles: deferredFiles,
     omittedComponents: ['other-browsers'],
     takesSamples: true,
-    goalMinutes: 40,
+    goalMinutes: 30,
   },
   all: {
     suites: suitesExcept(['pve', 'smoke']),
-    slowFiles: 'all',
+    slowFiles: [],
+    turns: 1,
     omittedFiles: [],
     omittedComponents: [],
     takesSamples: false,

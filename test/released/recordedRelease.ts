@@ -55,21 +55,27 @@ export function restoreApprovedGuest(simulator: Simulator, request: unknown): vo
     });
 }
 
-/** Returns, per database, a function that copies the store in `folder` and runs SQL updates on it. Call it in a suite. */
-export function useStoreCopies(folder: string): Record<string, (updates: string) => Promise<StoreLocation>> {
-  let temporary: string;
-  let server: PostgresServer;
+type CopyStore = (updates: string) => Promise<StoreLocation>;
 
-  before(async () => {
+let storeCount = 0;
+
+/**
+ * Returns, per database, a function that copies the store in `folder` and runs SQL updates on it. Call it in a suite.
+ * In a sample, the stores alternate between the databases.
+ */
+export function useStoreCopies(folder: string): Record<string, CopyStore> {
+  let temporary: string;
+  let server: PostgresServer | undefined;
+
+  before(() => {
     temporary = mkdtempSync(path.join(tmpdir(), 'proxbox-released-'));
-    server = await startPostgres();
   });
   after(async () => {
-    await server.stop();
+    await server?.stop();
     rmSync(temporary, { recursive: true, force: true });
   });
 
-  return {
+  const copiers: Record<string, CopyStore> = {
     async sqlite(updates) {
       const sqlite = path.join(temporary, 'store.db');
       copyFileSync(path.join(folder, 'store.sqlite'), sqlite);
@@ -79,6 +85,7 @@ export function useStoreCopies(folder: string): Record<string, (updates: string)
       return { sqlite };
     },
     async postgres(updates) {
+      server ??= await startPostgres();
       const postgres = await server.createDatabase();
       const client = new pg.Client({ connectionString: postgres });
       await client.connect();
@@ -89,6 +96,7 @@ export function useStoreCopies(folder: string): Record<string, (updates: string)
       return { postgres };
     },
   };
+  return Object.fromEntries(sampleOf(Object.entries(copiers), 2, storeCount++));
 }
 
 /** Executes an approved request and returns its final state. */

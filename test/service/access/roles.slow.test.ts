@@ -179,7 +179,7 @@ describe('roles on every route', function () {
       });
 
     if (role !== 'viewer')
-      for (const group of ['viewer', 'viewer@zebra'])
+      for (const group of sampleOf(['viewer', 'viewer@zebra'], 2, roles.indexOf(role)))
         it(`${role} of one cluster who is also in the group ${group}`, async () => {
           const { headers } = await service.signIn(randomUUID(), [`${role}@ours`, group]);
           const fleet: Expected = group === 'viewer' ? { fleet: 'viewer' } : {};

@@ -1,4 +1,5 @@
 import { AssertionError } from 'node:assert';
+import { sampleOf } from '../testRun.ts';
 import { findContradictions } from './contradictions.ts';
 import { type Check, lessInformationChecks, restart } from './lessInformation.ts';
 import type { Scenario, Step } from './scenario.ts';
@@ -37,7 +38,7 @@ class ScenarioRun {
     const { site, detectionMs } = await this.#stage();
     this.#observationMs += detectionMs;
     await this.#check(['the fault', (trial) => this.#compareAnswers('the fault', trial)]);
-    for (const check of lessInformationChecks(this.#scenario, site, `${seed} ${this.#kind}`))
+    for (const check of sampleOf(lessInformationChecks(this.#scenario, site, `${seed} ${this.#kind}`), 3))
       await this.#check(check);
     await this.#check(['a restart', (trial) => restart(trial).then(() => trial.expectRaised())]);
     if (typeof move !== 'string')

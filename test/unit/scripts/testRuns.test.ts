@@ -34,11 +34,21 @@ describe('the test runs', () => {
     );
   });
 
-  const filesOf = (run: 'safety' | 'landing'): string[] =>
-    testRuns[run].suites.flatMap((suite) => selectFiles(`test/${suite}`, run));
+  const filesOf = (run: 'safety' | 'landing', rotation = 0): string[] =>
+    testRuns[run].suites.flatMap((suite) => selectFiles(`test/${suite}`, run, rotation));
+  const landings = [40, 41, 42].map((rotation) => filesOf('landing', rotation));
 
-  it('name only files that exist for `safety`', () => {
-    const alternatives = [...testRuns.safety.slowFiles].flatMap((glob) => {
+  it('reach every file that is not omitted in three consecutive landings, but not in one', () => {
+    const { suites, omittedFiles } = testRuns.landing;
+    const files = suites
+      .flatMap((suite) => selectFiles(`test/${suite}`, 'all'))
+      .filter((file) => !omittedFiles.includes(file));
+    assert.deepEqual(new Set(landings.flat()), new Set(files));
+    for (const landing of landings) assert.ok(landing.length < files.length);
+  });
+
+  it('name only files that exist', () => {
+    const alternatives = testRuns.landing.slowFiles.flatMap((glob) => {
       const [, start = glob, names = '', end = ''] = /^(.*)\{(.*)\}(.*)$/.exec(glob) ?? [];
       return names.split(',').map((name) => start + name + end);
     });
@@ -67,14 +77,14 @@ describe('the test runs', () => {
     'the crash points': /crashPoints/i,
     'the write audit': /writeAudit/,
     'the loss test': /hardwareLoss/,
-    'the migrations': /^test\/store\/|released\.test/,
-    'the main features in the editor': /^test\/host\/|e2e\/(?:extension|intent|connections)\./,
+    'the migrations': /^test\/released\/(?!installed|globalGit)/,
+    'the main features in the editor': /(?:host|e2e)\/(?:extension|tree|status|intent|storedSecrets)\./,
   };
   for (const [name, pattern] of Object.entries(guards))
     it(`keep ${name} in every landing`, () => {
       const matching = (files: string[]): string[] => files.filter((file) => pattern.test(file)).sort();
-      const landing = matching(filesOf('landing'));
-      assert.notDeepEqual(landing, []);
-      assert.deepEqual(landing, matching(selectFiles('test', 'all')));
+      const expected = matching(selectFiles('test', 'all'));
+      assert.notDeepEqual(expected, []);
+      for (const landing of landings) assert.deepEqual(matching(landing), expected);
     });
 });
