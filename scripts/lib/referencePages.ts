@@ -134,7 +134,7 @@ function alarmsPage(): string[] {
     '## Aggregator',
     table(problemHead, Object.entries(serverKinds).map(problemRow)),
     '## Advisories',
-    `[Advisories](../guide/alarms.md#advisories) warn of coming problems. A channel receives them only if it opts in, after ${formatDuration(channelSettleTimeMs('noBackup'))}.`,
+    `[Advisories](../guide/alarms.md#advisories) warn of coming problems. A channel receives them after ${formatDuration(channelSettleTimeMs('noBackup'))}.`,
     table(problemHead, Object.entries(advisoryKinds).map(problemRow)),
     '## Notices',
     'Notices are sent to channels at once, but are not listed as alarms.',

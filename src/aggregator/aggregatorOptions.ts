@@ -49,7 +49,7 @@ export interface AggregatorOptions extends Pick<FleetRoutesOptions, 'readOutageI
   readonly alarmRecorder?: AlarmRecorder;
   readonly evidence?: Pick<EvidenceService, 'ensure'>;
   /** The notification channels, whose state appears in the metrics. */
-  readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest' | 'sendsAdvisories' | 'explain'>;
+  readonly notifications?: Pick<NotificationService, 'statuses' | 'sendTest' | 'sentAdvisories' | 'explain'>;
   readonly keys: ApiKeyVerifier;
   readonly sessions: Sessions;
   /** Returns the URL under which people reach the aggregator. Default: none. */

@@ -84,10 +84,11 @@ export function registerReadRoutes(
       clock,
     });
     const advisories = new AdvisoryMonitor({ engine: alarms, collector, reader, clock, logger });
+    alarms.setAdvisorySource((key) => advisories.ensureCurrent(key));
     disposables.add(
       collector.onDidChange(() => {
-        const isSent = notifications?.sendsAdvisories === true;
-        if (isSent || views.hasStreams) advisories.updateInBackground(isSent);
+        const sent = notifications?.sentAdvisories ?? 'none';
+        if (sent !== 'none' || views.hasStreams) advisories.updateInBackground(sent === 'all');
       }),
     );
     registerAlarmRoutes(registrar, {

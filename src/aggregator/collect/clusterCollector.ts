@@ -249,6 +249,8 @@ export class ClusterCollector {
       )
     )
       this.#updateCluster({ ...(dismissals && { dismissals: undefined }), ...suppressions });
+    if (this.#records.guests.length > 0 && !deepEqual(intentionallyOff, suppressions.intentionallyOff))
+      this.#rebuildNow();
   }
 
   /** Sets the storages that will be full soon. They persist across rounds. Returns whether they have changed. */

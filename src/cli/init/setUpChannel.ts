@@ -3,13 +3,12 @@ import {
   type ChannelField,
   type NewChannel,
   type ReadField,
-  withAdvisories,
 } from '../../contract/config/channelSetup.ts';
 import { type ChannelType, channelTypes, hasDefaultUrl } from '../../contract/config/notificationConfig.ts';
 import { CommandError, UsageError } from '../commandLine.ts';
 import { type InitOptions, initVariables } from './initArguments.ts';
 import { initMessages } from './initMessages.ts';
-import { askUntilValid, askYesOrNo, type Prompter } from './prompter.ts';
+import { askUntilValid, type Prompter } from './prompter.ts';
 
 /** Sets up a notification channel. */
 
@@ -61,12 +60,7 @@ export async function setUpChannel(
     );
   };
   const channel = await buildChannel(type, read, !hasDefaultUrl(type) || readVariable(channelUrl) !== null);
-  // A script that names the channel expects no further question, even if it runs in a terminal.
-  const isInteractive = prompter !== null && options.channel === undefined;
-  return withAdvisories(
-    channel,
-    options.advisories ?? (isInteractive && (await askYesOrNo(prompter, initMessages.askAdvisories(), true))),
-  );
+  return options.advisories ? { ...channel, config: { ...channel.config, advisories: true } } : channel;
 }
 
 function readVariable(name: string): string | null {

@@ -49,6 +49,7 @@ export const operatorCommands: ReadonlyMap<string, CommandEntry> = new Map<strin
   entry('unsilence', async () => (await import('./alarms/alarmCommands.ts')).unsilenceCommand),
   entry('ignoreMount', async () => (await import('./alarms/alarmCommands.ts')).ignoreMountCommand),
   entry('ignoreWarning', async () => (await import('./alarms/alarmCommands.ts')).ignoreWarningCommand),
+  entry('markIntended', async () => (await import('./alarms/markIntendedCommand.ts')).markIntendedCommand),
   entry('whatIf', async () => (await import('./overview/predictionCommands.ts')).whatIfCommand),
   entry('whatIfLost', async () => (await import('./backups/backupCommands.ts')).whatIfLostCommand),
   entry('readiness', async () => (await import('./overview/predictionCommands.ts')).readinessCommand),

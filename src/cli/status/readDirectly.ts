@@ -4,7 +4,7 @@ import type { ResolvedConfig } from '../../aggregator/config/config.ts';
 import { type OpenedAggregator, openAggregator } from '../../aggregator/openAggregator.ts';
 import { delay, systemClock } from '../../base/clock.ts';
 import { nullLogger } from '../../base/logger.ts';
-import { ordinaryAlarmKinds } from '../../domain/alarms/alarmKinds.ts';
+import { alarmKinds } from '../../domain/alarms/alarmKinds.ts';
 import { summarizeCluster } from '../../domain/queries/fleetQueries.ts';
 import type { FleetData } from './fleetStatus.ts';
 import { type StoredState, withStoredState } from './storedState.ts';
@@ -72,7 +72,7 @@ async function readUntilStable({ collector, alarms }: OpenedAggregator, deadline
     keys = (await Promise.all(keys.map((key) => collector.refresh(key)))).flat();
     await alarms.ensureCurrent();
     const ruleCount = keys.flatMap((cluster) =>
-      ordinaryAlarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
+      alarmKinds.filter((kind) => alarms.canConfirmEnd({ cluster, kind })),
     ).length;
     unchangedRounds = ruleCount > maxRuleCount ? 0 : unchangedRounds + 1;
     maxRuleCount = Math.max(maxRuleCount, ruleCount);

@@ -1,12 +1,14 @@
 import * as z from 'zod';
 import { noParams, noQuery, route, segment, vmid } from '../http/routeDefinition.ts';
 import {
+  type IntentionallyOffMark,
   intentionallyOffMarkSchema,
   intentionallyOffTypes,
   objectNameSchema,
   sharedAcknowledgementSchema,
   silenceSchema,
 } from '../model/alarms/acknowledgement.ts';
+import { parseIntendedMark } from '../model/alarms/intendedAdvisory.ts';
 import { silenceScheduleSchema } from '../model/alarms/silenceSchedule.ts';
 import { parseMountMarkName } from '../model/alarms/suppressionScope.ts';
 import { lazyStrictObject } from '../schemas/lazyObject.ts';
@@ -36,21 +38,20 @@ const commentAndExpiryFields = {
   /** Epoch milliseconds. It must be in the future. */
   expiresAtMs: time.nullish(),
 };
+const markNameTests: Readonly<Record<IntentionallyOffMark['type'], (name: string) => boolean>> = {
+  node: (name) => objectNameSchema.safeParse(name).success,
+  storage: (name) => objectNameSchema.safeParse(name).success,
+  mount: (name) => parseMountMarkName(name) !== null,
+  warning: (name) => /^\P{Cc}{1,200}$/u.test(name),
+  advisory: (name) => parseIntendedMark({ type: 'advisory', name }) !== null,
+};
 const markedObject = z
   .strictObject({ type: z.enum(intentionallyOffTypes), name: z.string() })
-  .refine(
-    ({ type, name }) =>
-      type === 'mount'
-        ? parseMountMarkName(name) !== null
-        : type === 'warning'
-          ? /^\P{Cc}{1,200}$/u.test(name)
-          : objectNameSchema.safeParse(name).success,
-    {
-      path: ['name'],
-      error:
-        'expected the name of a node or a storage, VMID:PATH for a mount, or up to 200 characters for a warning',
-    },
-  );
+  .refine(({ type, name }) => markNameTests[type](name), {
+    path: ['name'],
+    error:
+      'expected the name of a node or a storage, VMID:PATH for a mount, up to 200 characters for a warning, or an advisory such as noBackup:VMID',
+  });
 const endedReplySchema = z.object({ ended: z.boolean() });
 const clusterRouteDefaults = {
   isPublic: false,
@@ -214,7 +215,8 @@ export const acknowledgementRoutes = {
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off',
     oneOf: silencePermissions,
-    summary: 'Marks a node or a storage as intentionally off, or ignores a mount point of a guest',
+    summary:
+      'Marks a node or a storage as intentionally off, ignores a mount point, or marks an advisory as intended',
     body: intentionallyOffRequestSchema,
     reply: intentionallyOffMarkSchema,
   }),
@@ -223,7 +225,7 @@ export const acknowledgementRoutes = {
     method: 'POST',
     path: '/fleet/clusters/{cluster}/intentionally-off/end',
     oneOf: silencePermissions,
-    summary: 'Removes the mark of a node, a storage or a mount point',
+    summary: 'Removes a mark',
     body: markedObject,
     reply: endedReplySchema,
   }),

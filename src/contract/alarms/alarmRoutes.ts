@@ -17,7 +17,9 @@ const alarmFilters = {
   advisories: z
     .enum(['true', 'false'])
     .optional()
-    .describe('Whether to include advisories, which warn of coming problems. Default: `false`.'),
+    .describe(
+      'Whether to include the informational advisories, such as a pending reboot, and those that another alarm implies. Default: `false`.',
+    ),
 };
 
 const occurrenceSchema = fleetAlarmSchema.omit({ acknowledgement: true }).extend({

@@ -79,12 +79,6 @@ export async function buildChannel(
   return { config: { name: type, type, ...fields }, secrets };
 }
 
-/** Returns a channel with advisories turned on or off. Off is the default, so it needs no setting. */
-export function withAdvisories({ config, secrets }: NewChannel, isOn: boolean): NewChannel {
-  const { advisories: _previous, ...rest } = config;
-  return { config: isOn ? { ...rest, advisories: true } : rest, secrets };
-}
-
 /** Returns a channel's configuration with each `…Env` setting replaced by its secret. */
 export function withInlineSecrets({ config, secrets }: NewChannel): ChannelInput {
   const inline = <T extends object>(settings: T): T =>

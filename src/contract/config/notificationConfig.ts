@@ -57,7 +57,7 @@ const channelFields = {
     .boolean()
     .optional()
     .describe(
-      'Also sends advisories, such as a storage that will be full in three days. Each is sent once, and again only if it gets worse. Default: `false`.',
+      'With `minSeverity: info`, also sends the informational advisories, such as a pending reboot. Their checks take two requests per guest and hour. Default: `false`.',
     ),
   evidence: z
     .boolean()

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { safeLinePattern } from '../../base/shellLine.ts';
+import { intendedKinds } from '../model/alarms/intendedAdvisory.ts';
 import { operationNames } from '../operate/operations.ts';
 import type { StateView, Tone } from '../stateView.ts';
 import type { TimedText } from '../timedText.ts';
@@ -150,6 +151,13 @@ export const pageActionSchema = z.discriminatedUnion('kind', [
     kind: z.literal('ignoreMount'),
     id: z.string().max(400),
     mountPoint: z.string().max(4_096),
+  }),
+  /** Marks a cluster's advisory as intended. With several guests, the user selects among them. */
+  z.strictObject({
+    kind: z.literal('markIntended'),
+    id: z.string().max(400),
+    advisory: z.enum(intendedKinds),
+    ids: z.array(z.string().max(400)).max(1_000),
   }),
   /** Stops a cluster's alarms about backups that have only these warnings. */
   z.strictObject({

@@ -1,5 +1,5 @@
 import { type MessageParams, renderTemplate } from '../../base/messageCatalog.ts';
-import { advisoryKinds, isAdvisoryKind } from './kinds/advisoryKinds.ts';
+import { advisoryKinds } from './kinds/advisoryKinds.ts';
 import { backupKinds } from './kinds/backupKinds.ts';
 import { cephKinds } from './kinds/cephKinds.ts';
 import { guestKinds } from './kinds/guestKinds.ts';
@@ -37,9 +37,6 @@ export type NotifyingAlarmKind = {
 export const alarmKinds: readonly AlarmKind[] = (Object.keys(definitions) as AlarmKind[]).sort(
   (a, b) => definitions[a].order - definitions[b].order,
 );
-
-/** The kinds that are not advisories. */
-export const ordinaryAlarmKinds = alarmKinds.filter((kind) => !isAdvisoryKind(kind));
 
 /** Returns the kinds of these areas, most severe first. */
 export function alarmKindsIn(...areas: AlarmArea[]): AlarmKind[] {

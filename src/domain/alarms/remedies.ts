@@ -30,6 +30,7 @@ const remedyKinds: ReadonlySet<PageAction['kind']> = new Set([
   'rootCommand',
   'ignoreMount',
   'ignoreWarnings',
+  'markIntended',
   'retireOriginals',
   'dismissLostGuests',
   'confirmGuest',
@@ -145,6 +146,11 @@ function describeAction(entry: ClusterEntry, action: PageAction): Partial<Remedy
       const isPlain = /^[^-\p{Cc}]\P{Cc}*$/u.test(action.mountPoint);
       return { vmids: [vmid], command: isPlain ? proxbox('ignore-mount', vmid, action.mountPoint) : null };
     }
+    case 'markIntended':
+      return {
+        vmids: vmidsOf(action.ids),
+        command: proxbox('mark-intended', action.advisory, ...vmidsOf(action.ids)),
+      };
     case 'ignoreWarnings':
       return { command: `${proxbox('ignore-warning')} -- ${action.texts.map(shellWord).join(' ')}` };
     case 'recover':

@@ -1,14 +1,16 @@
 import { formatNameList } from '../../base/format.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { isExemptFromBackups } from '../../contract/model/guests/testCopy.ts';
 import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
 import type { BackupCopy, BackupHealth } from '../../contract/model/storage/backupCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { StateView } from '../../contract/stateView.ts';
-import { backupStateMessages } from '../states/backupStateMessages.ts';
 import {
   backupJobState,
   backupVerdictState,
+  exemptBackupState,
+  explainAwaitingFirst,
   guestBackupState,
   hasUsableBackup,
 } from '../states/backupStates.ts';
@@ -51,7 +53,7 @@ export function backupHealthOf(guest: HealthInput): BackupHealth {
   const isUsable = hasUsableBackup(guest);
   if (isUsable === null) return 'unknown';
   if (!isUsable)
-    return backup?.state === 'none' && (state === 'notRun' || state === 'running')
+    return backup?.state === 'none' && (state === 'notRun' || state === 'running' || backup.isNew === true)
       ? 'awaitingFirst'
       : 'missing';
   const isJobHealthy =
@@ -66,7 +68,7 @@ export function backupHealthOf(guest: HealthInput): BackupHealth {
 /** Returns what keeps a guest's result from being `ok`, as whole sentences. */
 export function explainBackupHealth(guest: HealthInput): string[] {
   const { backup, state, reason } = guest;
-  if (backupHealthOf(guest) === 'awaitingFirst') return [backupStateMessages.awaitingFirstExplanation()];
+  if (backupHealthOf(guest) === 'awaitingFirst') return [explainAwaitingFirst(backup)];
   const stored = backup?.state === 'usable' ? backup.reason : guestBackupState(guest).explanation;
   const jobs = {
     noJob: () => (guest.isReplaced || isTemplateWithoutJob(guest) ? null : messages.noJob()),
@@ -156,6 +158,7 @@ export function countHealths(healths: readonly BackupHealth[]): Record<string, n
 /** Returns the state that shows a guest's result. */
 export function backupHealthState(guest: GuestCoverage): StateView {
   const health = reportedHealth(guest);
+  if (health !== 'ok' && isExemptFromBackups(guest)) return exemptBackupState();
   const explanation =
     joinSentences(...(guest.problems ?? explainBackupHealth(guest))) || messages.okExplanation();
   const looks = {
@@ -215,7 +218,7 @@ function currentCopyState(copy: BackupCopy): StateView {
   return stateView(messages.notVerified, 'neutral', 'unverified', explanation());
 }
 
-/** The numbers of guests by result, without templates and the originals of recovered guests. */
+/** The numbers of guests by result, without templates, the originals of recovered guests, and those that need no backup. */
 export interface BackupTotals extends Readonly<Record<BackupHealth, number>> {
   readonly total: number;
   readonly excluded: number;
@@ -223,7 +226,9 @@ export interface BackupTotals extends Readonly<Record<BackupHealth, number>> {
 
 /** Counts guests by result. */
 export function backupTotals(all: readonly GuestCoverage[]): BackupTotals {
-  const guests = all.filter(({ isTemplate, isReplaced }) => isTemplate !== true && isReplaced !== true);
+  const guests = all.filter(
+    (guest) => guest.isTemplate !== true && guest.isReplaced !== true && !isExemptFromBackups(guest),
+  );
   const count = (health: BackupHealth): number =>
     guests.filter((guest) => reportedHealth(guest) === health).length;
   return {

@@ -84,6 +84,7 @@ export function hasSameIndexedFields(before: FleetRecord | undefined, after: Fle
     earlier.maxCpu === after.maxCpu &&
     earlier.maxMemoryBytes === after.maxMemoryBytes &&
     earlier.maxDiskBytes === after.maxDiskBytes &&
+    deepEqual(earlier.intended, after.intended) &&
     deepEqual(earlier.tags, after.tags)
   );
 }

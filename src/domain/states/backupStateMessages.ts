@@ -41,6 +41,10 @@ export const backupStateMessages = defineMessages('backupState', {
   none: 'No backup found',
   noneExplanation: 'No backup of this guest was found on any storage.',
   awaitingFirst: 'Awaits first backup',
+  exempt: 'Needs no backup',
+  exemptExplanation: 'The guest is marked as needing no backup. The mark is listed with the silences.',
+  newGuestExplanation:
+    'The guest is new, and in no backup job. If it still has no backup when it is a day old, that is a warning.',
   awaitingFirstExplanation: 'The guest is in a backup job that has not backed it up yet.',
   notChecked: 'Not checked',
   notCheckedExplanation: 'The backup storages have not been listed.',

@@ -1,5 +1,6 @@
 import { joinSentences, plainText } from '../../base/text.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
+import { isExemptFromBackups } from '../../contract/model/guests/testCopy.ts';
 import type { BackupAvailability } from '../../contract/model/storage/backupAvailability.ts';
 import type {
   GuestBackupJob,
@@ -166,7 +167,9 @@ export function hasCorruptBackup({ backup }: Pick<Guest, 'backup'>): boolean {
 }
 
 /** Returns the state of a guest's backups. */
-export function guestBackupState({ backup }: Pick<Guest, 'backup'>): StateView {
+export function guestBackupState(guest: Pick<Guest, 'backup' | 'intended'>): StateView {
+  const { backup } = guest;
+  if (isExemptFromBackups(guest) && hasUsableBackup(guest) === false) return exemptBackupState();
   const reason = backup?.reason == null ? null : plainText(backup.reason, 300);
   switch (backup?.state) {
     case 'usable':
@@ -202,7 +205,7 @@ export function guestBackupState({ backup }: Pick<Guest, 'backup'>): StateView {
           messages.awaitingFirst,
           'notice',
           'history',
-          joinSentences(messages.awaitingFirstExplanation(), reason),
+          joinSentences(explainAwaitingFirst(backup), reason),
         );
       return stateView(messages.none, 'warn', 'warning', joinSentences(messages.noneExplanation(), reason));
     default:
@@ -218,4 +221,14 @@ export function guestBackupState({ backup }: Pick<Guest, 'backup'>): StateView {
 /** Returns whether an entry is a finished backup of the guest, whatever its condition. */
 export function isOwnBackup({ verdict }: Pick<BackupWithVerdict, 'verdict'>): boolean {
   return verdict !== 'otherGuest' && verdict !== 'unfinished';
+}
+
+/** Returns why a guest without a backup is no problem yet. */
+export function explainAwaitingFirst(backup: GuestCoverage['backup']): string {
+  return backup?.isNew ? messages.newGuestExplanation() : messages.awaitingFirstExplanation();
+}
+
+/** Returns the state of a guest that is marked as needing no backup. */
+export function exemptBackupState(): StateView {
+  return stateView(messages.exempt, 'neutral', 'circle-slash', messages.exemptExplanation());
 }

@@ -40,7 +40,7 @@ export const toolMessages = defineMessages('tool', {
     'Returns a current or past alarm with its evidence: the log lines about it, the task that failed, and what changed before. Use it to find out why. Name a cause only if the evidence shows it.',
   alarmId: 'The ID of the alarm, from list_alarms or list_alarm_history.',
   alarmAt: 'The sinceMs of a past occurrence. Default: the latest.',
-  advisories: 'Also lists the advisories, which warn of coming problems such as a filling storage.',
+  advisories: 'Also lists the informational advisories, such as a pending reboot or an old snapshot.',
   attention:
     'Lists what needs attention before it becomes an alarm, most urgent first: storages that will fill, guests without a usable backup, lost failure tolerance, pending reboots and old snapshots. Remedies are commands for the user to run. The list is incomplete while notChecked has entries or isLoading is true.',
   alarmHistory:

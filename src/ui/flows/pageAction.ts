@@ -10,6 +10,7 @@ import { allStorages } from '../recovery/recoveryFields.ts';
 import { requestAccess } from './access/obtainAccess.ts';
 import { copyReport } from './alarms/copyReport.ts';
 import { ignoreMount, ignoreWarnings } from './alarms/ignoreProblem.ts';
+import { markIntended } from './alarms/markIntended.ts';
 import { showAlarmDelivery } from './alarms/showAlarmDelivery.ts';
 import { confirmGuest } from './approvals/confirmGuest.ts';
 import { deleteBackup } from './approvals/deleteBackups.ts';
@@ -117,6 +118,9 @@ export async function runPageAction(
       return;
     case 'retireOriginals':
       await retireOriginals(context, action.id);
+      return;
+    case 'markIntended':
+      await markIntended(context, action);
       return;
     case 'ignoreWarnings':
       await ignoreWarnings(context, action.id, action.texts);

@@ -1,4 +1,5 @@
 import type { GuestBackups } from '../../contract/model/guests/guestFacts.ts';
+import { isExemptFromBackups } from '../../contract/model/guests/testCopy.ts';
 import type { GuestCoverage } from '../../contract/model/storage/backupCoverage.ts';
 import type { ActionButton } from '../../contract/pages/pageElements.ts';
 import { alarmMessages } from '../../domain/alarms/alarmMessages.ts';
@@ -68,6 +69,7 @@ export function backupAdvice(
       needsBackup: false,
       taskLog: null,
     };
+  if (isExemptFromBackups(result)) return null;
   const hasNoBackup =
     result.backup?.state === 'none' || (backups?.hasAllBackups === true && backups.backups?.length === 0);
   const advice = jobAdvice(coverage?.state) ?? (hasNoBackup ? missingBackupAdvice(coverage?.state) : null);

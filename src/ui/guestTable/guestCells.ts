@@ -2,6 +2,7 @@ import { formatAge, formatBytes, formatNameList, formatPercent } from '../../bas
 import { formatDay, formatTime } from '../../base/formatTime.ts';
 import { joinSentences, plainText } from '../../base/text.ts';
 import { guestLabel } from '../../contract/guestName.ts';
+import { needsBackup } from '../../contract/model/guests/testCopy.ts';
 import type { GridCell, Span } from '../../contract/pages/page.ts';
 import type { StateView } from '../../contract/stateView.ts';
 import { hasOldSnapshot } from '../../domain/snapshots/removalDate.ts';
@@ -224,10 +225,10 @@ export function backupCell(row: GuestRow, nowMs: number): GridCell {
   if (backupSummary === undefined) return missingCell(owner.backupSummaries);
   const { jobState } = backupSummary;
   const result = backupOf(row);
-  const state = guestBackupState(result);
+  const state = guestBackupState({ ...result, intended: guest.intended });
   const isUsable = hasUsableBackup(result);
   const lastMs = lastBackupMsOf(row);
-  const problem = guest.template && jobState === 'noJob' ? null : backupSummary.warning;
+  const problem = !needsBackup(guest) && jobState === 'noJob' ? null : backupSummary.warning;
   const taken =
     lastMs === null ? null : messages.lastBackupAt({ time: `${formatDay(lastMs)} ${formatTime(lastMs)}` });
   const cell = (text: string, isWarning = problem !== null): GridCell => ({

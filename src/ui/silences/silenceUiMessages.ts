@@ -68,6 +68,8 @@ export const silenceUiMessages = defineMessages('silenceUi', {
   ignoreTitle: 'Ignore {scope}',
   ignored: '{scope} will raise no alarm. To undo this, remove the entry from the silences.',
   warning: '{cluster}, backup warning "{text}"',
+  selectIntendedGuests: 'Select the guests',
+  markedIntended: 'Marked as "{mark}". To undo this, remove the entry from the silences.',
   warningType: 'Ignored backup warning',
   mountType: 'Ignored mount point',
   markType: 'Intentionally off',

@@ -6,7 +6,9 @@ import type {
   SharedAcknowledgement,
   Silence,
 } from '../../contract/model/alarms/acknowledgement.ts';
+import { parseIntendedMark } from '../../contract/model/alarms/intendedAdvisory.ts';
 import { baseAlarmId, parseMountMarkName } from '../../contract/model/alarms/suppressionScope.ts';
+import { intendedMessages } from '../../domain/alarms/advisories/advisoryMessages.ts';
 import type { Alarm } from '../../domain/alarms/alarm.ts';
 import { alarmKind, isAlarmKind } from '../../domain/alarms/alarmKinds.ts';
 import { alarmStatusMessages } from '../../domain/alarms/alarmMessages.ts';
@@ -70,6 +72,8 @@ export function markScopeText(
 ): string {
   if (type === 'warning')
     return messages.warning({ cluster: clusterDisplayName(model, entry), text: plainText(name) });
+  const intended = parseIntendedMark({ type, name });
+  if (intended !== null) return scopeText(model, entry, intended);
   const mount = type === 'mount' ? parseMountMarkName(name) : null;
   return mount === null
     ? scopeText(model, entry, { [type]: name })
@@ -205,17 +209,19 @@ function clusterRows(model: FleetModel, entry: ClusterEntry, nowMs: number): Sup
     (item): SuppressionRow => ({
       id: `mark ${entry.id} ${item.type} ${item.name} ${item.atMs}`,
       label: markScopeText(model, entry, item),
-      description:
-        item.type === 'mount'
-          ? messages.mountType()
-          : item.type === 'warning'
-            ? messages.warningType()
-            : messages.markType(),
+      description: markTypeText(item),
       detail: markText(item, toLocal),
       target: { type: 'mark', entry, item },
     }),
   );
   return [...acknowledgements, ...dismissalRows(model, entry), ...silences, ...marks];
+}
+
+function markTypeText(mark: IntentionallyOffMark): string {
+  const intended = parseIntendedMark(mark);
+  if (intended !== null) return intendedMessages[intended.kind]();
+  if (mark.type === 'mount') return messages.mountType();
+  return mark.type === 'warning' ? messages.warningType() : messages.markType();
 }
 
 function dismissalRows(model: FleetModel, entry: ClusterEntry): SuppressionRow[] {

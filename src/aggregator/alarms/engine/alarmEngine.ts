@@ -7,7 +7,7 @@ import type { Suppressions } from '../../../contract/model/alarms/acknowledgemen
 import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { alarmSeverities } from '../../../contract/model/alarms/alarmSeverity.ts';
 import type { AlarmUpdate } from '../../../contract/model/alarms/alarmUpdate.ts';
-import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import { type FleetAlarm, isOnRequest } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { createImpactCounter } from '../../../domain/alarms/alarmImpact.ts';
 import { hasRuleInputs } from '../../../domain/alarms/alarmInputs.ts';
 import { stripConnectionId } from '../../../domain/alarms/fleetAlarms.ts';
@@ -52,7 +52,7 @@ const disarmedLimitMs = 30 * 60_000;
 export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   /** The evaluated fleet, for reading only. It is up to date after {@link ensureCurrent}. */
   readonly model: FleetModel;
-  /** The feed that also has the advisories. The engine's own methods omit them, as released clients expect. */
+  /** The feed that also has the informational and the implied advisories, which the engine's own methods omit. */
   readonly withAdvisories: AlarmFeed;
   readonly onDidChange: Event<void>;
   readonly onDidUpdate: Event<AlarmUpdate>;
@@ -72,6 +72,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   #storedAlarms: readonly FleetAlarm[] = [];
   #storedStartTimes: ReadonlyMap<string, number> = new Map();
   #readPending: (waitMs: number) => Promise<FleetAlarm[]> = async () => [];
+  #checkAdvisories: (cluster: string) => Promise<void> = async () => undefined;
   #sortedAlarms: Readonly<Record<'all' | 'ordinary', readonly FleetAlarm[]>> | null = null;
   /** `null` while the collector is idle. */
   #session: PollingSession | null = null;
@@ -221,6 +222,11 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     this.#readPending = read;
   }
 
+  /** Sets the function that updates the advisories whose evidence is not in a cluster's records. */
+  setAdvisorySource(check: (cluster: string) => Promise<void>): void {
+    this.#checkAdvisories = check;
+  }
+
   /** Returns the id of a cluster in {@link model}. */
   clusterId(key: string): string {
     const id = this.#clusterIds.get(key) ?? toFleetId(ownConnectionId, `cluster:${key}`);
@@ -267,7 +273,7 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
    */
   async read(clusterKey?: string, { withAdvisories = false } = {}): Promise<readonly FleetAlarm[]> {
     const [, pending] = await Promise.all([
-      this.ensureCurrent(clusterKey),
+      this.ensureCurrent(clusterKey).then(() => this.#updateAdvisories(clusterKey)),
       clusterKey === undefined ? this.#readPending(this.#options.waitMs) : [],
     ]);
     const sinceMs = this.#session?.startedMs ?? this.#options.clock.now();
@@ -301,6 +307,12 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
     return this.#options.collector.readers
       .map(({ key }) => this.model.clusterEntry(this.clusterId(key)))
       .filter((entry) => entry !== undefined);
+  }
+
+  async #updateAdvisories(clusterKey: string | undefined): Promise<void> {
+    const keys = clusterKey === undefined ? this.entries().map(({ record }) => record.key) : [clusterKey];
+    await Promise.all(keys.map((key) => this.#checkAdvisories(key)));
+    this.#evaluate();
   }
 
   #sorted(): Readonly<Record<'all' | 'ordinary', readonly FleetAlarm[]>> {
@@ -426,8 +438,8 @@ export class AlarmEngine implements AlarmFeed, AlarmUpdates, Disposable {
   }
 }
 
-function isOrdinary({ advisory }: FleetAlarm): boolean {
-  return advisory === undefined;
+function isOrdinary(alarm: FleetAlarm): boolean {
+  return !isOnRequest(alarm);
 }
 
 /** Sorts by severity and impact, with advisories last. The sort is stable, so the alarms of a cluster keep their order. */
@@ -437,6 +449,6 @@ function sortBySeverity(alarms: FleetAlarm[]): FleetAlarm[] {
     (a, b) =>
       alarmSeverities.indexOf(a.severity) - alarmSeverities.indexOf(b.severity) ||
       impactOf(b) - impactOf(a) ||
-      Number(isOrdinary(b)) - Number(isOrdinary(a)),
+      Number(b.advisory === undefined) - Number(a.advisory === undefined),
   );
 }

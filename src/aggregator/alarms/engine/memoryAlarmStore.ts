@@ -1,3 +1,4 @@
+import { isOnRequest } from '../../../contract/model/alarms/fleetAlarm.ts';
 import type { AlarmOccurrence, AlarmStore, OccurrenceFilter } from '../../store/records/alarmStore.ts';
 
 /** Creates the alarm history of an aggregator without a store. It keeps no rule state, because it ends with the process. */
@@ -50,7 +51,7 @@ function matches({ row, alarm, endedMs }: AlarmOccurrence, filter: OccurrenceFil
   return (
     (clusters === null || (alarm.cluster !== null && clusters.includes(alarm.cluster))) &&
     (filter.ids?.includes(alarm.id) ?? true) &&
-    (filter.withAdvisories === true || alarm.advisory === undefined) &&
+    (filter.withAdvisories === true || !isOnRequest(alarm)) &&
     severities.includes(alarm.severity) &&
     (endedMs ?? sinceMs) >= sinceMs &&
     alarm.sinceMs <= untilMs &&

@@ -100,7 +100,7 @@ export class AdvisoryTracker {
   ): IncidentEvent[] {
     const { cluster } = incident.alarm;
     const isWatched =
-      filter.advisories === true &&
+      isSelected(incident.alarm, filter) &&
       coversCluster(filter, cluster) &&
       (cluster === null || this.#view.hasCluster(cluster));
     const current = isWatched ? alarm : undefined;
@@ -166,10 +166,14 @@ export class AdvisoryTracker {
   }
 }
 
-function findExclusion(alarm: FleetAlarm, { advisories, minSeverity }: ChannelFilter): Hold | null {
-  if (advisories !== true) return { reason: 'advisory' };
+function isSelected({ severity }: FleetAlarm, { advisories }: ChannelFilter): boolean {
+  return severity !== 'info' || advisories === true;
+}
+
+function findExclusion(alarm: FleetAlarm, filter: ChannelFilter): Hold | null {
+  if (!isSelected(alarm, filter)) return { reason: 'advisory' };
   if (alarm.advisory?.isImplied) return { reason: 'partOfOther' };
-  return meetsSeverity(alarm, minSeverity) ? suppressionOf(alarm) : { reason: 'severity' };
+  return meetsSeverity(alarm, filter.minSeverity) ? suppressionOf(alarm) : { reason: 'severity' };
 }
 
 /** Returns an advisory's subjects, and every severity that it has reached. A new entry makes it worse. */

@@ -4,7 +4,8 @@ import { defineMessages } from '../../../base/messageCatalog.ts';
 export const deliveryStatusMessages = defineMessages('deliveryStatus', {
   cluster: 'The channel is limited to clusters that the alarm is not about.',
   severity: 'The channel gets only alarms with at least the severity {severity}.',
-  advisory: 'The channel does not get advisories. To change that, set "advisories: true" for it.',
+  advisory:
+    'The channel does not get informational advisories. To change that, set "advisories: true" and "minSeverity: info" for it.',
   evidence: 'The alarm only adds evidence to an outage. To get it, set "evidence: true" for the channel.',
   unreachable: 'The channel does not report clusters and receivers that cannot be reached.',
   ownFailure: 'A channel does not get the alarm about its own failure.',

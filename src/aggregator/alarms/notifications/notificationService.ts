@@ -130,9 +130,12 @@ export class NotificationService {
     return [...this.#workers.values()].map(({ status }) => status);
   }
 
-  /** Whether a channel has opted in to advisories, whose evidence must then be read in the background. */
-  get sendsAdvisories(): boolean {
-    return this.#channels.some(({ advisories }) => advisories);
+  /** The advisories that the channels get, whose evidence must be read in the background. */
+  get sentAdvisories(): 'none' | 'warnings' | 'all' {
+    if (this.#channels.length === 0) return 'none';
+    return this.#channels.some(({ advisories, minSeverity }) => advisories && minSeverity === 'info')
+      ? 'all'
+      : 'warnings';
   }
 
   /** Returns what each channel has done with a current alarm. */

@@ -34,6 +34,8 @@ import type { BackupEvidence } from './judgeBackups.ts';
 export interface GuestInputs {
   readonly node: string | null;
   readonly isTemplate: boolean;
+  /** Whether the guest is less than a day old. */
+  readonly isNew: boolean;
   /** `undefined` until the configuration has been read. */
   readonly disks: readonly ProfileDisk[] | undefined;
   readonly schedule: JobCoverage;
@@ -89,6 +91,7 @@ export function evaluateGuest(inputs: GuestInputs): BackupRecord {
       ),
       synced.map(({ copy }) => copy),
     ),
+    ...(inputs.isNew && schedule.state === 'noJob' && { isNew: true }),
     ...findRisks(inputs, { copies, jobs }, recentBackupPlaces({ copies, jobs, storages })),
   };
   if (backup.state === 'usable' && inputs.hasEarlierFinding) {

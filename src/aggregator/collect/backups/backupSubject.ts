@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { deepEqual } from '../../../base/deepEqual.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { servedStorageSchema } from '../../../contract/model/storage/storageNeedSchemas.ts';
@@ -11,6 +12,7 @@ import { CopyUsePoller } from '../testCopies/copyUsePoller.ts';
 import { backupGaps } from './backupGaps.ts';
 import { BackupTracker } from './backupTracker.ts';
 import { savedFindingsSchema } from './earlierFindings.ts';
+import { findIntendedAdvisories } from './intendedAdvisories.ts';
 import { jobMembershipSchema } from './jobMembership.ts';
 
 export const savedBackupsSchema = z.object({
@@ -33,6 +35,7 @@ export class BackupSubject implements Subject<SavedBackups> {
   readonly tracker: BackupTracker;
   readonly testCopies: CopyUsePoller;
   readonly #context: SubjectContext;
+  #intended: ReadonlyMap<number, string[]> = new Map();
 
   constructor(
     context: SubjectContext,
@@ -60,8 +63,12 @@ export class BackupSubject implements Subject<SavedBackups> {
   }
 
   inputs(): SubjectInputs {
-    const { availability, summary } = this.tracker;
+    const { availability, summary, reader } = this.tracker;
+    const marks = this.#context.records().clusters[0]?.intentionallyOff ?? [];
+    const intended = findIntendedAdvisories(marks, (vmid) => reader.vmids.timelineOf(vmid));
+    if (!deepEqual([...intended], [...this.#intended])) this.#intended = intended;
     return {
+      intendedAdvisories: this.#intended,
       guestBackups: availability,
       copiesInUse: this.testCopies.inUse,
       metadata: { failedBackups: summary.failed, backups: summary.status },

@@ -1,9 +1,11 @@
+import { dayMs } from '../../../base/units.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import type { BackupCopy } from '../../../contract/model/storage/backupCopy.ts';
 import type { FailedBackup } from '../../../contract/model/storage/failedBackup.ts';
 import { explainHiddenData } from '../../../ha/checks/missingPrivileges.ts';
 import { canSeeBackups, hasPrivilege } from '../../../pve/permissions.ts';
 import { guestThresholds } from '../fleetThresholds.ts';
+import { periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 import type { BackupPresence } from './backupContent.ts';
 import { unresolvedFailures } from './backupFailures.ts';
 import type { BackupRun } from './backupHistory.ts';
@@ -90,6 +92,7 @@ export class ClusterInputs {
     return {
       node,
       isTemplate: guest.template,
+      isNew: this.#isNew(vmid),
       disks: profiles.get(vmid)?.disks,
       schedule,
       failures: failures === undefined ? none : [...failures],
@@ -117,6 +120,12 @@ export class ClusterInputs {
       content.servers?.isContested(storage, guest.vmid) !== true &&
       this.index.ownBackups(guest.vmid).some((backup) => mayBeSameStorage(backup.storage, storage))
     );
+  }
+
+  #isNew(vmid: number): boolean {
+    const { timelineOf, nowMs } = this.index.sources;
+    const timeline = timelineOf(vmid);
+    return periodAt(timeline).fromSeconds > toNodeSeconds(timeline, nowMs - dayMs);
   }
 
   #storage(guest: Guest, storage: string, isUsed: boolean): StorageInputs {

@@ -34,6 +34,7 @@ export function describeGuest(
     content !== 'listed' && (backup.state !== 'usable' || jobs.some((job) => job.storage === storage));
   return withHealth({
     ...row,
+    ...(guest.intended && { intended: guest.intended }),
     ...(guest.isReplaced && { isReplaced: true }),
     ...downgradeHealthyState({ state, reason }, problem),
     backup: problem !== null && backup.state === 'usable' ? { state: 'unknown', reason: problem } : backup,

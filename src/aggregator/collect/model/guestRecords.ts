@@ -154,6 +154,7 @@ interface GuestSources extends LocalResourceSources {
   readonly isHaConfigComplete: boolean;
   readonly backups: RecordInputs['guestBackups'];
   readonly replacedGuests: RecordInputs['replacedGuests'];
+  readonly intendedAdvisories: RecordInputs['intendedAdvisories'];
   readonly copiesInUse: RecordInputs['copiesInUse'];
 }
 
@@ -189,6 +190,7 @@ export function buildGuests(
     isHaConfigComplete,
     backups: context.guestBackups,
     replacedGuests: context.replacedGuests,
+    intendedAdvisories: context.intendedAdvisories,
     copiesInUse: context.copiesInUse,
     ...localResourceSources(context.localResources, shared),
   };
@@ -198,6 +200,7 @@ export function buildGuests(
     before?.managed === managed &&
     before.backups === sources.backups &&
     before.replacedGuests === sources.replacedGuests &&
+    before.intendedAdvisories === sources.intendedAdvisories &&
     before.copiesInUse === sources.copiesInUse &&
     before.isHaConfigComplete === isHaConfigComplete
       ? changedLocalResources(before, sources)
@@ -229,8 +232,10 @@ export function buildGuests(
     const backup = context.guestBackups?.get(row.vmid);
     const isReplaced = context.replacedGuests?.has(row.vmid) === true;
     const isCopyInUse = context.copiesInUse?.has(row.vmid) === true;
+    const intended = context.intendedAdvisories?.get(row.vmid);
     const isSame =
       known !== undefined &&
+      known.intended === intended &&
       (known.isReplaced === true) === isReplaced &&
       (known.isCopyInUse === true) === isCopyInUse &&
       known.backup === backup &&
@@ -266,6 +271,7 @@ export function buildGuests(
             localResources,
             ...(backup && { backup }),
             ...(isReplaced && { isReplaced }),
+            ...(intended && { intended }),
             ...(isCopyInUse && { isCopyInUse }),
           },
     );

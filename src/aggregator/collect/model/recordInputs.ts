@@ -105,6 +105,8 @@ export interface RecordInputs {
   readonly copiesInUse?: ReadonlySet<number>;
   /** The VMIDs of the guests whose recovered copy runs in their place. */
   readonly replacedGuests?: ReadonlySet<number>;
+  /** The kinds of advisories that are marked as intended, by VMID. */
+  readonly intendedAdvisories?: ReadonlyMap<number, string[]>;
   /** The disk data by node name. */
   readonly disks?: ReadonlyMap<string, KnownNodeDisks>;
 }

@@ -435,7 +435,7 @@ export interface SilencesTable {
 /** The nodes and storages that are marked as intentionally off. */
 export interface IntentionallyOffTable {
   cluster: string;
-  type: 'node' | 'storage' | 'mount' | 'warning';
+  type: 'node' | 'storage' | 'mount' | 'warning' | 'advisory';
   name: string;
   actor: string;
   at_ms: number;

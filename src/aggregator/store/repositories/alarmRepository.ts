@@ -106,7 +106,10 @@ export function alarmRepository(db: Kysely<StoreSchema>): AlarmStore {
       if (clusters !== null) select = select.where('cluster', 'in', clusters);
       if (ids !== undefined) select = select.where('alarm_hash', 'in', ids.map(hashOf));
       // JSON escapes the quotes in a text, so only the field itself matches.
-      if (!withAdvisories) select = select.where('alarm_json', 'not like', '%"advisory":{%');
+      if (!withAdvisories)
+        select = select
+          .where('alarm_json', 'not like', '%"isImplied":true%')
+          .where((where) => where('severity', '!=', 'info').or('alarm_json', 'not like', '%"advisory":{%'));
       if (sinceMs !== undefined)
         select = select.where((where) => where('ended_ms', 'is', null).or('ended_ms', '>=', sinceMs));
       if (untilMs !== undefined) select = select.where('since_ms', '<=', untilMs);

@@ -35,6 +35,7 @@ export const examples: Readonly<Record<string, readonly string[]>> = {
   explain: ['3f9a01c2', '3f9a01c2 --report'],
   acknowledge: ['3f9a01c2 --comment known'],
   silence: ['--node px-04 --for 2h', '--guest web-1 --kind guestDiskFull --for 7d'],
+  'mark-intended': ['noBackup scratch-1', 'failureTolerance --cluster prod'],
   'what-if': ['px-04', 'px-04 px-05'],
   readiness: ['px-04'],
   'ok-to-stop': ['px-04', 'px-04 --ignore-guests --wait'],

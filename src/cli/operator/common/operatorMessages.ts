@@ -36,6 +36,13 @@ export const operatorMessages = defineMessages('cliOperator', {
   ignoreMount: 'let a file system of a guest be full',
   undoIgnoreOption: 'raise alarms for it again',
   ignoreWarning: 'let backups have a harmless warning',
+  markIntended: 'end a lasting advisory, as for a guest that needs no backup',
+  intendedKindArgument: 'the kind of the advisory',
+  intendedGuestsRequired: '{kind} concerns guests. Name at least one.',
+  intendedGuestsUnexpected: '{kind} concerns a whole cluster. Name no guest.',
+  markedIntended:
+    '{kind} is marked as intended, and raises no alarm. To change that, repeat the command with --undo.',
+  unmarkedIntended: '{kind} will raise an alarm again.',
   warningIgnored: 'The backup warning "{text}" will raise no alarm.',
   warningWatched: 'The backup warning "{text}" will raise an alarm.',
   mountIgnored: '{mountPoint} will raise no alarm when it is full.',
@@ -126,7 +133,7 @@ export const operatorMessages = defineMessages('cliOperator', {
   queryArgument: 'words, addresses and filters, such as is:down tag:web',
   advisoriesUnsupported:
     '--advisories needs version 0.8.0 or later on {origin}. Update the aggregator, or run "proxbox attention".',
-  advisoriesOption: 'also list the advisories, such as a storage that will be full',
+  advisoriesOption: 'also list the informational advisories, such as a pending reboot',
   alarmArgument: 'an ID from "proxbox alarms"',
   guestArgument: 'a VMID or an exact name',
   fileArgument: 'an intent document in YAML or JSON, or - for standard input',

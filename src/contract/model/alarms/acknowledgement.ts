@@ -56,18 +56,18 @@ export type Silence = z.infer<typeof silenceSchema>;
 /** The name of a node or a storage. */
 export const objectNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/);
 
-export const intentionallyOffTypes = ['node', 'storage', 'mount', 'warning'] as const;
+export const intentionallyOffTypes = ['node', 'storage', 'mount', 'warning', 'advisory'] as const;
 
 /**
  * Marks a node or a storage as intentionally off, so that being off is not a failure. The type `mount` marks a guest's
- * file system that may be full, and `warning` a harmless warning of backups.
+ * file system that may be full, `warning` a harmless warning of backups, and `advisory` a lasting advisory as intended.
  */
 export const intentionallyOffMarkSchema = lazyObject(() => ({
   type: z.enum(intentionallyOffTypes).describe('The type of the marked object.'),
   name: z
     .string()
     .describe(
-      'Its name. That of a `mount` is the VMID, a colon and the mount point. That of a `warning` is its text.',
+      'Its name. That of a `mount` is the VMID, a colon and the mount point. That of a `warning` is its text. That of an `advisory` is its kind, with a colon and the VMID if it concerns guests.',
     ),
   by: lenientText.describe('The actor of the API key. `null` for a mark in the configuration file.'),
   atMs: lenientNumber.describe('When it was marked, in epoch milliseconds.'),
@@ -90,7 +90,7 @@ export const suppressionsSchema = lazyObject(() => ({
   acknowledgements: lenientRows(sharedAcknowledgementSchema).describe('The acknowledged alarms.'),
   silences: lenientRows(silenceSchema).describe('The active and scheduled silences.'),
   intentionallyOff: lenientRows(intentionallyOffMarkSchema).describe(
-    'The nodes and storages that are marked as intentionally off, and the ignored mount points and backup warnings.',
+    'The nodes and storages that are marked as intentionally off, the ignored mount points and backup warnings, and the intended advisories.',
   ),
   dismissals: lenientRows(dismissalSchema)
     .optional()

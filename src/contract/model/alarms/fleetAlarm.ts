@@ -88,3 +88,8 @@ export const fleetAlarmSchema = lazyObject(() => ({
     .describe('The acknowledgment or silence that covers the alarm.'),
 }));
 export type FleetAlarm = z.infer<typeof fleetAlarmSchema>;
+
+/** Whether routes, metrics, exit codes and channels omit an alarm unless advisories are asked for. */
+export function isOnRequest({ advisory, severity }: Pick<FleetAlarm, 'advisory' | 'severity'>): boolean {
+  return advisory !== undefined && (severity === 'info' || advisory.isImplied === true);
+}

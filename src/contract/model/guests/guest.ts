@@ -30,6 +30,7 @@ export const guestSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Set if its recovered copy has taken its place. It must stay off, and needs no backup.'),
+  intended: intendedField(),
   isCopyInUse: z
     .boolean()
     .optional()
@@ -54,3 +55,14 @@ export const guestSchema = lazyObject(() => ({
   ),
 }));
 export type Guest = z.infer<typeof guestSchema>;
+
+/** Returns the field that lists the marks of a guest. */
+export function intendedField() {
+  return z
+    .array(z.string())
+    .optional()
+    .catch(undefined)
+    .describe(
+      'The kinds of advisories that are marked as intended for it. With `noBackup`, it needs no backup.',
+    );
+}

@@ -5,6 +5,7 @@ interface GuestMarks {
   readonly tags?: readonly string[];
   readonly isCopyInUse?: boolean | undefined;
   readonly isReplaced?: boolean | undefined;
+  readonly intended?: readonly string[] | undefined;
   readonly lock?: string | null;
   readonly template?: boolean;
 }
@@ -21,5 +22,15 @@ export function mayBeTestCopy(guest: GuestMarks): boolean {
 
 /** Whether a guest without a backup is a problem. */
 export function needsBackup(guest: GuestMarks): boolean {
-  return guest.template !== true && guest.isReplaced !== true && !mayBeTestCopy(guest);
+  return (
+    guest.template !== true &&
+    guest.isReplaced !== true &&
+    !isExemptFromBackups(guest) &&
+    !mayBeTestCopy(guest)
+  );
+}
+
+/** Whether a user has marked a guest as needing no backup. */
+export function isExemptFromBackups({ intended }: Pick<GuestMarks, 'intended'>): boolean {
+  return intended?.includes('noBackup') === true;
 }

@@ -4,7 +4,7 @@ import { lenientText, openEnum } from '../../schemas/lenient.ts';
 
 /** The overall result of a guest's backups. */
 export const backupHealthSchema = openEnum(['missing', 'atRisk', 'awaitingFirst', 'ok']).describe(
-  '`missing`: no usable backup. `atRisk`: there is one, but a job or a copy has a problem, it lacks a disk, or it is on the same pool as the guest. `awaitingFirst`: its job has not run yet.',
+  '`missing`: no usable backup. `atRisk`: there is one, but a job or a copy has a problem, it lacks a disk, or it is on the same pool as the guest. `awaitingFirst`: its job has not run yet, or it is less than a day old.',
 );
 
 /**
@@ -33,6 +33,11 @@ export const backupAvailabilitySchema = lazyObject(() => ({
   ),
   reason: lenientText.describe('Why a listed backup does not count, or why the backups were not checked.'),
   health: backupHealthSchema.optional(),
+  isNew: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Set for a guest that is in no job, and less than a day old.'),
   sharedStorage: z
     .string()
     .optional()

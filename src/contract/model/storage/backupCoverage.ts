@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { lazyObject } from '../../schemas/lazyObject.ts';
 import { lenientNumber, lenientRows, lenientText, openEnum } from '../../schemas/lenient.ts';
+import { intendedField } from '../guests/guest.ts';
 import { guestProfileSchema, guestSetupSchema } from '../guests/guestProfile.ts';
 import {
   backupAvailabilitySchema,
@@ -61,6 +62,7 @@ export const guestCoverageSchema = lazyObject(() => ({
     .optional()
     .catch(undefined)
     .describe('Set if a recovered copy has replaced it. It then needs no job.'),
+  intended: intendedField(),
   isTemplate: z.boolean().optional().catch(undefined),
   lastTest: restoreTestSchema
     .optional()

@@ -2,7 +2,7 @@ import type { Message } from '../../../base/messageCatalog.ts';
 import type { AttentionKind } from '../../../contract/alarms/attentionRoutes.ts';
 import type { AdvisoryDetails } from '../../../contract/model/alarms/alarmUpdate.ts';
 
-/** The findings that become advisories: alarms about a coming problem, which only channels that opt in receive. */
+/** The findings that become advisories: alarms about a coming problem. */
 
 /** The kinds of advisories. `/fleet/attention` lists only those in `attentionKinds`. */
 export type AdvisoryKind = Exclude<AttentionKind, 'guestsLost'> | 'backupsAtRisk';

@@ -19,6 +19,7 @@ import { proposeJobStorage, writesToSystemDisk } from '../rules/jobStorage.ts';
 import { recoverGuestsButton } from '../rules/recoverGuestsButton.ts';
 import type { Advisory, AdvisoryKind } from './advisory.ts';
 import { advisoryFixMessages as messages } from './advisoryMessages.ts';
+import { intendedButtons } from './intendedAdvisories.ts';
 
 /** The buttons of each kind of advisory. */
 
@@ -184,7 +185,8 @@ export function advisoryFix(
   guests: readonly AlarmGuest[],
 ): AdvisoryFix {
   const ids = guests.slice(0, 1_000).map(({ id }) => id);
-  return fixes[item.kind]({ model, clusterId, item, ids });
+  const fix = fixes[item.kind]({ model, clusterId, item, ids });
+  return { ...fix, buttons: [...fix.buttons, ...intendedButtons(model, clusterId, item.kind, ids)] };
 }
 
 /** Returns the ID of the storage that an advisory is about. A backup server's datastore has none. */

@@ -84,3 +84,12 @@ export const advisoryFixMessages = defineMessages('advisoryFix', {
   rebootNodes: 'Reboot {count} Nodes…',
   showUpdates: 'Show Updates',
 });
+
+/** What the mark of each kind of advisory declares. */
+export const intendedMessages = defineMessages('intended', {
+  noBackup: 'Needs No Backup',
+  backupsAtRisk: 'Needs No Backup Job',
+  backupOnSameHardware: 'Needs No Backup Elsewhere',
+  stoppedCopies: 'Needs No Further Copy',
+  failureTolerance: 'Needs No Failure Tolerance',
+});

@@ -13,6 +13,7 @@ import { alarmKind } from '../alarmKinds.ts';
 import { needsAttention } from '../alarmProminence.ts';
 import type { AlarmSource } from '../alarmSource.ts';
 import { vmidOf } from '../guestNames.ts';
+import { needsFailureTolerance } from '../rules/failedNodes.ts';
 import { type Advisory, advisory, type CheckResult, joinResults } from './advisory.ts';
 import { advisoryMessages as messages } from './advisoryMessages.ts';
 import { guestAdvisory, guestParams } from './guestAdvisory.ts';
@@ -83,7 +84,7 @@ function checkGuests(source: AlarmSource, { ids, guestRevision }: ClusterIndex):
     }),
     risks: backupRisks.flatMap(([field, kind]) =>
       guestAdvisory(
-        guests.filter(({ backup }) => backup?.[field] !== undefined),
+        guests.filter(({ backup, intended }) => backup?.[field] !== undefined && !intended?.includes(kind)),
         { kind, explanation: messages[`${kind}Detail`]() },
       ),
     ),
@@ -106,8 +107,8 @@ function checkBackups(
   { missing, risks, atRisk, uncheckedCount: count }: GuestFindings,
   alarms: readonly Alarm[],
 ): CheckResult {
-  const others = withoutReported(atRisk, risks, alarms);
   const uncovered = new Set(record.backups?.uncoveredVmids);
+  const others = withoutReported(atRisk, risks, alarms).filter((guest) => !isRiskExcused(guest, uncovered));
   const lackOnlyJobs = others.every(({ vmid }) => uncovered.has(vmid));
   const counts = recordedHealthCounts(record.backups);
   // An older server counts problems that the records of its guests do not show.
@@ -127,6 +128,13 @@ function checkBackups(
     ],
     notChecked: count === 0 ? [] : [messages.backupsNotChecked({ count })],
   };
+}
+
+/** Whether the reason for which a guest's backups are at risk is marked as intended, or the guest is new. */
+function isRiskExcused({ vmid, backup, intended = [] }: Guest, uncovered: ReadonlySet<number>): boolean {
+  if (backup?.isNew) return true;
+  if (uncovered.has(vmid)) return intended.includes('backupsAtRisk');
+  return backupRisks.some(([field, kind]) => backup?.[field] !== undefined && intended.includes(kind));
 }
 
 /** Omits the guests whose backup problem another advisory or an alarm reports. */
@@ -150,8 +158,8 @@ function unnamedBackupRisk(count: number): Advisory {
   return advisory({ kind: 'backupsAtRisk', message });
 }
 
-function checkTolerance(source: AlarmSource, { id, record }: ClusterEntry): CheckResult {
-  if (record.mode === 'standalone') return { items: [], notChecked: [] };
+function checkTolerance(source: AlarmSource, { id }: ClusterEntry): CheckResult {
+  if (!needsFailureTolerance(source, id)) return { items: [], notChecked: [] };
   const tolerance = source.failureTolerance(id);
   if (tolerance === undefined || tolerance.tone === 'unknown')
     return { items: [], notChecked: [messages.toleranceNotChecked()] };

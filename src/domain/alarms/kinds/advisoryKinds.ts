@@ -1,6 +1,7 @@
 import { testCopyTag } from '../../../contract/model/guests/testCopy.ts';
 import { recordedHealth } from '../../backups/backupHealth.ts';
 import type { AdvisoryKind } from '../advisories/advisory.ts';
+import { needsFailureTolerance } from '../rules/failedNodes.ts';
 import { placementSections } from './commonProperties.ts';
 import { type AlarmInputs, type AlarmKindDefinition, remedy } from './kindDefinition.ts';
 
@@ -73,7 +74,8 @@ export const advisoryKinds = {
     ...warning,
     ...aboutBackups,
     name: 'No usable backup',
-    description: 'A guest has no backup that could be restored. Templates and test copies are ignored.',
+    description:
+      'A guest has no backup that could be restored. Templates, test copies and guests that are less than a day old are ignored.',
     remedy: remedy.operation('Back up the guests, and add them to a backup job.'),
     order: 730,
   },
@@ -142,9 +144,9 @@ export const advisoryKinds = {
     outageRole: 'sideEffect',
     inputs: {
       sections: placementSections,
-      isKnown({ source, clusterId, cluster, isPredictionPending }) {
+      isKnown({ source, clusterId, isPredictionPending }) {
         const tone = source.failureTolerance(clusterId)?.tone ?? 'unknown';
-        return cluster.mode === 'standalone' || (!isPredictionPending && tone !== 'unknown');
+        return !needsFailureTolerance(source, clusterId) || (!isPredictionPending && tone !== 'unknown');
       },
     },
   },
@@ -227,7 +229,7 @@ export const advisoryKinds = {
   },
 } as const satisfies Record<AdvisoryKind, AlarmKindDefinition>;
 
-/** Whether a kind is an advisory. Routes, metrics, exit codes and channels omit those unless they are asked for. */
+/** Whether a kind is an advisory. */
 export function isAdvisoryKind(kind: string): kind is AdvisoryKind {
   return Object.hasOwn(advisoryKinds, kind);
 }

@@ -1,5 +1,6 @@
 import { isLastingFailure } from '../../../contract/model/storage/replicationError.ts';
 import type { ReplicationJob } from '../../../contract/model/storage/replicationJob.ts';
+import { intentionallyOffMarkOf } from '../../model/intentionallyOff.ts';
 import { isIntentionallyOffState } from '../../states/intentionallyOffStates.ts';
 import { isOutageStartKnown } from '../../states/nodeStates.ts';
 import type { AlarmSource } from '../alarmSource.ts';
@@ -24,6 +25,16 @@ export function shouldReportFailureTolerance(source: AlarmSource, clusterId: str
     const isEmpty = index.guestsOn(name).size + index.resourcesOn(name).size === 0;
     return hasSpareVote && isEmpty && node !== undefined && !isOutageStartKnown(node);
   });
+}
+
+/** Whether a cluster is expected to survive the failure of a node. A single host cannot. */
+export function needsFailureTolerance(source: AlarmSource, clusterId: string): boolean {
+  const cluster = source.cluster(clusterId);
+  return (
+    cluster?.mode !== 'standalone' &&
+    source.index(clusterId).ids.node.size !== 1 &&
+    intentionallyOffMarkOf(cluster, 'advisory', 'failureTolerance') === undefined
+  );
 }
 
 /** Whether a node is rebooting or has just returned. */

@@ -15,13 +15,6 @@ export const channelMessages = defineMessages('channelFlow', {
   skipUnreachable: 'Stop Reporting Unreachable Clusters',
   forLaptops: 'for a laptop that leaves the network',
   sendUnreachable: 'Report Unreachable Clusters',
-  sendAdvisories: 'Send Advisories to {name}',
-  skipAdvisories: 'Stop Sending Advisories to {name}',
-  selectContent: 'Select what the channel gets',
-  onlyAlarms: 'Alarms Only',
-  alarmsAndAdvisories: 'Alarms and Advisories',
-  advisoriesDetail:
-    'An advisory warns once of a coming problem, such as a storage that will be full in three days.',
   export: 'Export for a Server…',
 
   ntfyUrl:
@@ -43,8 +36,6 @@ export const channelMessages = defineMessages('channelFlow', {
   saved: 'A test message was sent. Alarms will be sent only while the editor is open.',
   noChannels: 'The aggregator has no channels.',
   removed: '{name} will no longer get messages.',
-  advisoriesSent: '{name} will also get advisories.',
-  advisoriesSkipped: '{name} will no longer get advisories.',
   unreachableSkipped:
     'No message will be sent while a cluster is unreachable, even if the whole cluster has failed. The editor will still show the alarm.',
   unreachableSent: 'A message will be sent when a cluster has been unreachable for a minute.',

@@ -1,6 +1,6 @@
 import type { ChannelTestResult } from '../../../contract/alarms/notificationRoutes.ts';
 import type { AggregatorConfigInput } from '../../../contract/config/aggregatorConfig.ts';
-import { type NewChannel, withAdvisories } from '../../../contract/config/channelSetup.ts';
+import type { NewChannel } from '../../../contract/config/channelSetup.ts';
 import type { ChannelType } from '../../../contract/config/notificationConfig.ts';
 import type { Host } from '../../host/host.ts';
 import { channelMessages as messages } from './channelMessages.ts';
@@ -80,22 +80,9 @@ function directActions(host: Host, direct: DirectChannels) {
   }));
   return [
     ...(channels.length === 0 ? [] : [unreachableAction(host, direct)]),
-    ...channels.map((channel) => advisoryAction(host, direct, channel)),
     ...removals,
     { label: messages.export(), run: async () => exportServerConfig(host, await readConfig(), channels) },
   ];
-}
-
-function advisoryAction(host: Host, { channels, save }: DirectChannels, channel: NewChannel) {
-  const { name, advisories: isOn = false } = channel.config;
-  return {
-    label: (isOn ? messages.skipAdvisories : messages.sendAdvisories)({ name }),
-    ...(!isOn && { detail: messages.advisoriesDetail() }),
-    async run() {
-      await save(channels.map((other) => (other === channel ? withAdvisories(channel, !isOn) : other)));
-      void host.notify('info', (isOn ? messages.advisoriesSkipped : messages.advisoriesSent)({ name }));
-    },
-  };
 }
 
 function unreachableAction(
@@ -113,17 +100,8 @@ function unreachableAction(
 }
 
 async function addChannel(host: Host, target: ChannelTarget, type: ChannelType): Promise<void> {
-  const tested = await promptUntilDelivered(host, target, type);
-  if (tested === undefined) return;
-  const choice = await host.pick(
-    [
-      { label: messages.alarmsAndAdvisories(), detail: messages.advisoriesDetail(), isOn: true },
-      { label: messages.onlyAlarms(), isOn: false },
-    ],
-    { title: messages.title(), placeHolder: messages.selectContent() },
-  );
-  // The channel has passed its test, so canceling this question does not discard it.
-  const channel = withAdvisories(tested, choice?.isOn === true);
+  const channel = await promptUntilDelivered(host, target, type);
+  if (channel === undefined) return;
   const { direct } = target;
   if (direct === undefined) return showChannelConfig(host, channel);
   const channels = [...direct.channels.filter(({ config }) => config.type !== type), channel];

@@ -10,16 +10,19 @@ import { recordedChannel, Site } from '../../../support/alarmLifecycle/site.ts';
 import {
   dayMs,
   deleteBackups,
+  destroy,
   editRows,
   fill,
   minuteMs,
   powerOff,
   restartAggregator,
+  operate as runOnGuest,
   setBackupJob,
   setReachable,
   skipTime,
   wait,
 } from '../../../support/alarmLifecycle/steps.ts';
+import { clusterKey } from '../../../support/alarmSimulation/simulatedCluster.ts';
 import { setPower } from '../../../support/recovery/recover.ts';
 
 describe('advisories', () => {
@@ -52,19 +55,57 @@ describe('advisories', () => {
       ]);
     });
 
-    it('are in the released list, history, metrics, stream and channels only on request', async () => {
+    const sentAdvisories = () => site.sent.filter(({ incident }) => incident.alarm.advisory !== undefined);
+    const mark = (name: string, end = '') =>
+      site.send('POST', `/fleet/clusters/${clusterKey}/intentionally-off${end}`, { type: 'advisory', name });
+    const unbackedVmids = async () => (await find('noBackup'))?.guests.map(({ vmid }) => vmid);
+
+    it('are in the list, the history, the metrics and the channels without an option', async () => {
       await perform(site, [skipTime(20 * minuteMs), wait(minuteMs)]);
-      for (const path of ['/fleet/alarms', '/fleet/alarms/history']) {
-        assert.deepEqual(await kindsOf(path), ['noBackupJob'], path);
-        assert.ok((await kindsOf(`${path}?advisories=true`)).includes('noBackup'), path);
-      }
-      assert.doesNotMatch((await site.send('GET', '/metrics')).body, /"noBackup"/);
-      const streamed = site.aggregator.alarms
-        .updates()
-        .flatMap(({ alarms }) => alarms.map(({ kind }) => kind));
-      assert.deepEqual(streamed, ['noBackupJob']);
-      assert.ok(!site.sent.some(({ incident }) => incident.alarm.advisory !== undefined));
+      for (const path of ['/fleet/alarms', '/fleet/alarms/history'])
+        assert.ok((await kindsOf(path)).includes('noBackup'), path);
+      assert.match((await site.send('GET', '/metrics')).body, /^proxbox_alarms\{.*"warning"\} 1$/m);
+      assert.ok(sentAdvisories().some(({ incident }) => incident.alarm.kind === 'noBackup'));
       assert.partialDeepStrictEqual(await summary(), { health: 'needsAttention', headline: null });
+    });
+
+    it('are in the first reply of an idle aggregator', async () => {
+      site.config.notifications = { channels: [] };
+      await perform(site, [() => site.stop(), skipTime(minuteMs), () => site.start()]);
+      assert.ok((await kindsOf('/fleet/alarms?minSeverity=warning')).includes('noBackup'));
+    });
+
+    it('end with the mark "needs no backup", for that guest only, and return without it', async () => {
+      assert.equal((await mark('noBackup:101')).statusCode, 200);
+      await perform(site, [wait(minuteMs)]);
+      assert.deepEqual(await kindsOf('/fleet/alarms'), []);
+      await perform(site, [restartAggregator, wait(2 * minuteMs)]);
+      assert.partialDeepStrictEqual(await summary(), { health: 'ok', backups: { missing: 0 } });
+      await loseBackups(101, 102);
+      assert.deepEqual(await unbackedVmids(), [102]);
+      await mark('noBackup:101', '/end');
+      await perform(site, [wait(minuteMs)]);
+      assert.deepEqual(await unbackedVmids(), [101, 102]);
+    });
+
+    it('give a later guest with that VMID a day, but not the mark', async () => {
+      await mark('noBackup:101');
+      await perform(site, [
+        wait(minuteMs),
+        destroy(101),
+        runOnGuest(102, 'clone', { newid: '101', full: '1' }),
+        ...refresh,
+        wait(minuteMs),
+      ]);
+      assert.equal(await unbackedVmids(), undefined);
+      assert.partialDeepStrictEqual(await summary(), { backups: { awaitingFirst: 1 } });
+      await perform(site, [skipTime(dayMs), ...refresh, wait(minuteMs)]);
+      assert.deepEqual(await unbackedVmids(), [101]);
+    });
+
+    it('accept only a mark that can apply', async () => {
+      for (const name of ['noBackup', 'noBackup:x', 'failureTolerance:101', 'storageFilling'])
+        assert.equal((await mark(name)).statusCode, 422, name);
     });
 
     it('keep their row while the backup storage cannot be read', async () => {
@@ -159,6 +200,22 @@ describe('advisories', () => {
       const reply = await site.send('POST', '/fleet/clusters/sim/acknowledgements', { alarm, guests: [101] });
       assert.equal(reply.statusCode, 422);
     });
+  });
+
+  it('are one message for ten guests without backups', async () => {
+    site = new Site({ nodes: 1, guests: 10 });
+    site.config.notifications = { channels: [{ ...recordedChannel, minSeverity: 'warning' }] };
+    const vmids = site.guests.map(({ vmid }) => vmid);
+    await perform(site, [
+      setBackupJob({ excludedVmids: vmids }),
+      ...vmids.map((vmid) => deleteBackups(vmid)),
+    ]);
+    await perform(site, [restartAggregator, wait(2 * minuteMs), skipTime(20 * minuteMs), wait(3 * minuteMs)]);
+    assert.equal(site.messageCount, 1);
+    assert.deepEqual(
+      site.sent.map(({ incident: { alarm } }) => [alarm.kind, alarm.guests.length]),
+      [['noBackup', 10]],
+    );
   });
 
   it('about a filling storage survive failed reads and a restart, and end with their cause', async () => {
