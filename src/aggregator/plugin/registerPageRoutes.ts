@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { FastifyRequest } from 'fastify';
 import type { GuestKind } from '../../contract/intent/guestPayload.ts';
+import { anyGuest } from '../../contract/intent/guestPayload.ts';
 import { pluginPageRoutes, pluginTagRoutes } from '../../contract/plugin/pluginPageRoutes.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { parseTags } from '../changes/execution/guestCalls/tags.ts';
@@ -95,7 +96,7 @@ async function updateTags(
   const runUuid = randomUUID();
   const started = await intent.apply.start(cluster, actorOf(request, cluster.key), {
     runUuid,
-    diffs: [{ op: 'update', kind, payload: withoutUnset({ ...fields, vmid }) }],
+    diffs: [{ op: 'update', kind, payload: withoutUnset({ ...fields, vmid, identity: anyGuest }) }],
     planHash: null,
   });
   await intent.runs.waitUntilSettled(runUuid, tagWaitMs);

@@ -128,12 +128,12 @@ export const guestPayloadSchema = lazyStrictObject(() => ({
   identity: z
     .string()
     .regex(
-      /^(?:uuid=[\w-]{1,64}|mac=(?:[\dA-Fa-f]{2}:){5}[\dA-Fa-f]{2}|name=[\w.-]{0,253})$/,
+      /^(?:any|uuid=[\w-]{1,64}|mac=(?:[\dA-Fa-f]{2}:){5}[\dA-Fa-f]{2}|name=[\w.-]{0,253})$/,
       intentValidationMessages.invalidIdentity(),
     )
     .optional()
     .describe(
-      'Ties the entry to one existing guest, which is never created: `uuid=…`, `mac=…` or `name=…`. An export sets it.',
+      'Ties the entry to one existing guest, which is never created: `uuid=…`, `mac=…` or `name=…`. An export sets it. With `any`, an `update` changes whichever guest has the VMID.',
     ),
   netbox_name: z
     .string()
@@ -251,3 +251,15 @@ export const guestPayloadSchema = lazyStrictObject(() => ({
     .describe('Cloud-init settings. For a password, use `password_secret`.'),
 }));
 export type GuestPayload = z.infer<typeof guestPayloadSchema>;
+
+/** The `identity` of an update that means whichever guest has its VMID, as an edit in a form does. */
+export const anyGuest = 'any';
+
+/** Returns the `identity` that a guest must have to be that of an entry. */
+export function requiredIdentity({
+  identity,
+}: {
+  readonly identity?: string | undefined;
+}): string | undefined {
+  return identity === anyGuest ? undefined : identity;
+}

@@ -55,7 +55,7 @@ export class PlanRegistry implements PlanSources, Disposable {
   /** Creates the session of a document. The caller must {@link retain} it. */
   open(
     description: Omit<PlanDocument, 'session'>,
-    options: Pick<IntentSessionOptions, 'language' | 'addSecrets'>,
+    options: Pick<IntentSessionOptions, 'language' | 'completeDiff'>,
   ): PlanDocument {
     const { model, clock, host, newUuid } = this.#services;
     const session = new IntentSession({
@@ -77,10 +77,10 @@ export class PlanRegistry implements PlanSources, Disposable {
   openDraft(
     title: string,
     connectionId: string,
-    { actions, addSecrets }: Pick<PlanDocument, 'actions'> & Pick<IntentSessionOptions, 'addSecrets'>,
+    { actions, completeDiff }: Pick<PlanDocument, 'actions'> & Pick<IntentSessionOptions, 'completeDiff'>,
   ): PlanDocument {
     const key = `${draftPrefix}/${this.#services.newUuid()}`;
-    const document = this.open({ key, fileName: title, actions }, { language: 'yaml', addSecrets });
+    const document = this.open({ key, fileName: title, actions }, { language: 'yaml', completeDiff });
     document.session.chooseConnection(connectionId);
     return document;
   }

@@ -37,8 +37,8 @@ export interface IntentSessionOptions extends IntentTargetOptions {
   readonly newUuid: () => string;
   /** `false` if the document is not shown in an editor. The plan then omits line numbers. */
   readonly hasEditor?: boolean;
-  /** Adds secrets, which a document must not contain, to a change before it is sent. */
-  readonly addSecrets?: (diff: IntentDiff) => IntentDiff;
+  /** Adds what a document must not contain, such as secrets, to a change before it is sent. */
+  readonly completeDiff?: (diff: IntentDiff) => IntentDiff;
 }
 
 /** Identifies a run by its connection and UUID. */
@@ -396,7 +396,7 @@ export class IntentSession implements Disposable {
   }
 
   #diffsOf(document: IntentDocument): IntentDiff[] {
-    return documentToDiffs(document).map((diff) => this.#options.addSecrets?.(diff) ?? diff);
+    return documentToDiffs(document).map((diff) => this.#options.completeDiff?.(diff) ?? diff);
   }
 
   #startFollowing(

@@ -63,9 +63,10 @@ describe('whole set-ups in a document', () => {
         },
       );
       assert.equal(sent.filter((params) => params.includes(value)).length, 1);
-      const items = await documents.service.opened[0]?.changes?.intent.store.runs.listCreationSteps(
+      const items = await documents.service.opened[0]?.changes?.intent.store.runs.listSteps(
         'lab',
         vmidsOf(`login-${kind}`),
+        ['create', 'migrate', 'start'],
       );
       const journal = await documents.service.request('mira', 'GET', '/audit');
       assert.deepEqual([items?.length, journal.status], [1, 200]);
@@ -266,7 +267,11 @@ describe('whole set-ups in a document', () => {
       seen.push(await documents.plan(next), await documents.compare(next), await documents.tryApply(next));
     assert.equal((await documents.config(4390)).env, 'TZ=UTC\0DSN=quince-2');
     seen.push(
-      await documents.service.opened[0]?.changes?.intent.store.runs.listCreationSteps('lab', [4390]),
+      await documents.service.opened[0]?.changes?.intent.store.runs.listSteps(
+        'lab',
+        [4390],
+        ['create', 'migrate', 'start'],
+      ),
       (await documents.service.request('mira', 'GET', '/audit')).text,
       await documents.exportEntry(4390),
     );

@@ -224,6 +224,9 @@ describe('a document on a cluster with a past', () => {
 
   it('neither recreates an exported guest, nor touches the next guest with its VMID', async () => {
     await apply([vm(730)]);
+    const update = { op: 'update', kind: 'qemu', vmid: 730, cores: 3 };
+    await apply([update]);
+    assert.deepEqual(await outcomes({ ...update, cores: 4 }), ['update']);
     const exported = await exportEntries('?vmids=730');
     const deletion = { op: 'delete', kind: 'qemu', vmid: 730, reason: 'retired' };
     const route = `/intent/deletion-requests/${(await apply([deletion])).results[0]?.deletion_request_id}`;
@@ -245,6 +248,15 @@ describe('a document on a cluster with a past', () => {
       [...(await outcomes(deletion)), ...(await outcomes(...exported))],
       ['unchanged', 'guest_replaced'],
     );
+    const updates: [Entry, string][] = [
+      [update, 'guest_replaced'],
+      [{ ...update, cores: 4 }, 'guest_replaced'],
+      [{ ...update, identity: 'any' }, 'update'],
+      [{ ...update, identity: identityFieldOf(await settingsOf(730)) }, 'update'],
+      [{ op: 'update', kind: 'qemu', vmid: 730, onboot: true }, 'update'],
+    ];
+    for (const [entry, expected] of updates)
+      assert.deepEqual(await outcomes(entry), [expected], JSON.stringify(entry));
   });
 
   it("shows a viewer the live values, but none that the guest's page hides", async () => {

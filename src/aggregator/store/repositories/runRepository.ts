@@ -192,14 +192,19 @@ export function runRepository(db: Kysely<StoreSchema>, redact: RedactText) {
     listUnfinishedTestRestores: async (): Promise<(RunItemRecord & { readonly cluster: string })[]> =>
       (await selectUnfinishedTestRestores(db)).rows,
 
-    /** Returns the items that were to create, migrate or start these guests, oldest first. */
-    listCreationSteps(cluster: string, vmids: readonly number[]): Promise<RunItemRecord[]> {
+    /** Returns the items with these operations for these guests, oldest first. */
+    listSteps(
+      cluster: string,
+      vmids: readonly number[],
+      ops: readonly RunItemRecord['op'][],
+    ): Promise<(RunItemRecord & { readonly actor: string })[]> {
       return db
         .selectFrom('intent_run_items as item')
         .innerJoin('intent_runs as run', 'run.run_uuid', 'item.run_uuid')
         .selectAll('item')
+        .select('run.actor')
         .where('item.vmid', 'in', vmids)
-        .where('item.op', 'in', ['create', 'migrate', 'start'])
+        .where('item.op', 'in', ops)
         .where('run.cluster', '=', cluster)
         .orderBy('run.id')
         .orderBy('item.item_index')

@@ -1,4 +1,5 @@
 import { DisposableStore } from '../../../base/lifecycle.ts';
+import { anyGuest } from '../../../contract/intent/guestPayload.ts';
 import type { DocumentGuest } from '../../../contract/intent/intentDocument.ts';
 import type { ClusterEntry } from '../../../domain/fleet/fleetModel.ts';
 import { draftText, draftTextForSaving } from '../../drafts/draftDocument.ts';
@@ -22,10 +23,15 @@ export class Draft {
     this.#entry = entry;
     this.document = context.plans.openDraft(title, entry.connection.id, {
       actions: [{ name: 'save', label: draftMessages.saveAsDocument(), run: () => this.save() }],
-      addSecrets: (diff) =>
-        this.#password === undefined
-          ? diff
-          : { ...diff, payload: { ...diff.payload, password: this.#password } },
+      completeDiff: (diff) => ({
+        ...diff,
+        payload: {
+          // The user has selected the guest that has the VMID now.
+          ...(diff.op === 'update' && { identity: anyGuest }),
+          ...diff.payload,
+          ...(this.#password !== undefined && { password: this.#password }),
+        },
+      }),
     });
   }
 

@@ -176,6 +176,8 @@ export const planFindingMessages = defineFindings('planFinding', {
     '{guest} already exists, but differs in {keys}. Use "op: ensure" to bring it in line.',
   otherGuest:
     'VMID {vmid} belongs to {guest}, which is not the guest of this entry. Correct the VMID or the name, or export the guest again.',
+  changedHands:
+    'VMID {vmid} has changed hands since this entry was last applied, and now belongs to {guest}. Remove the entry, or add "identity: {identity}" if it is meant for that guest.',
   guestVanished:
     'The guest of this entry no longer exists, and VMID {vmid} is free. Restore it from a backup, or remove the entry. To create a new guest instead, remove its "identity".',
   nodeMissing: 'VMID {vmid} does not exist yet. Add "node" to create it.',

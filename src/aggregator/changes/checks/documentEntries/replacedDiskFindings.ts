@@ -1,5 +1,6 @@
 import { volumesOf } from '../../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
+import { requiredIdentity } from '../../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../../contract/intent/options/guestOptions.ts';
 import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
 import { desiredDisks } from '../settings/guestParams.ts';
@@ -20,7 +21,7 @@ export function replacedDiskFindings(
     const isExpected = complete || baseline.includes(key);
     if (key in config || source?.kind !== 'new' || (isEnsure !== true && !isExpected)) return [];
     // Without an identity, the entry may have inherited the disks that it does not list.
-    const listsAllDisks = isExpected && payload.identity !== undefined;
+    const listsAllDisks = isExpected && requiredIdentity(payload) !== undefined;
     const candidates = volumesOf(config).filter(
       (volume) => !known.has(volume.key) && (volume.role === 'unused' || listsAllDisks),
     );

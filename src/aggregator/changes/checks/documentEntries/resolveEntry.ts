@@ -2,18 +2,21 @@ import { isVolumeKey } from '../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
+import { anyGuest, requiredIdentity } from '../../../../contract/intent/guestPayload.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
+import { areOfOtherGuests, periodAt, toNodeSeconds } from '../../../collect/vmids/vmidTimeline.ts';
 import { importedImage } from '../../execution/guestCalls/devices.ts';
 import { resolveTagEdits } from '../../execution/guestCalls/tags.ts';
 import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { GuestState } from '../../facts/cluster/guestState.ts';
 import { isBeingBuilt } from '../../facts/cluster/guestState.ts';
+import { readTaskHistory } from '../../facts/cluster/taskHistory.ts';
 import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { withBootDisk } from '../settings/bootDisk.ts';
 import { duplicateDeviceFindings } from '../settings/duplicateDevices.ts';
-import { hasIdentity } from '../settings/entryIdentity.ts';
+import { hasIdentity, identityFieldOf } from '../settings/entryIdentity.ts';
 import { guestChanges } from '../settings/guestChanges.ts';
 import { desiredDisks } from '../settings/guestParams.ts';
 import { desiredName, formatFields } from '../settings/optionChanges.ts';
@@ -40,8 +43,13 @@ export interface ResolvedEntry {
   readonly settled?: PreparedChange;
 }
 
-/** Returns whether a deletion of this VMID with this reason has already been carried out. */
-export type WasDeleted = (vmid: number, reason: string) => Promise<boolean>;
+/** What earlier applies have done in a cluster. */
+export interface EntryHistory {
+  /** Returns whether a deletion of this VMID with this reason has already been carried out. */
+  wasDeleted(vmid: number, reason: string): Promise<boolean>;
+  /** Returns when an update without an `identity` was last applied to one of the same fields; `null` if none was. */
+  lastAppliedMs(update: ParsedDiff): Promise<number | null>;
+}
 
 /** Limits the reads of one document. More would only queue up at Proxmox's three workers, and time out there. */
 export const maxConcurrentEntries = 8;
@@ -50,9 +58,9 @@ export const maxConcurrentEntries = 8;
 export async function resolveEntry(
   diff: ParsedDiff,
   probe: ClusterProbe,
-  wasDeleted?: WasDeleted,
+  history?: EntryHistory,
 ): Promise<ResolvedEntry> {
-  const entry = await matchGuest(diff, probe, wasDeleted);
+  const entry = await matchGuest(diff, probe, history);
   if (entry.settings === undefined || entry.diff.op !== 'update') return entry;
   return {
     ...entry,
@@ -64,20 +72,29 @@ export async function resolveEntry(
 async function matchGuest(
   diff: ParsedDiff,
   probe: ClusterProbe,
-  wasDeleted?: WasDeleted,
+  history?: EntryHistory,
 ): Promise<ResolvedEntry> {
   // A change from NetBox was matched through its NetBox object, and is sent once.
   if (diff.netboxId !== null) return { diff };
   try {
     const guest = (await probe.facts()).guests.get(diff.payload.vmid);
     if (guest?.node == null) return await resolveAbsent(diff, probe);
-    const { identity, node } = diff.payload;
+    const { node } = diff.payload;
+    const identity = requiredIdentity(diff.payload);
     const isPlainUpdate = diff.op === 'update' && identity === undefined;
     if (diff.op === 'delete')
-      return await resolveDeletion(diff, { ...guest, node: guest.node }, probe, wasDeleted);
+      return await resolveDeletion(diff, { ...guest, node: guest.node }, probe, history);
     if (guest.kind !== diff.kind) return identity === undefined ? { diff } : otherGuest(diff, guest);
     const reading = probe.followedGuestState(guest.node, guest.kind, guest.vmid);
     const state = await (isPlainUpdate ? orNull(reading) : reading);
+    if (await hasChangedHands(diff, probe, history)) {
+      const fields = { vmid: guest.vmid, guest: guestLabel(guest) };
+      const own = state === null ? anyGuest : identityFieldOf(state.next);
+      return refuse(
+        diff,
+        blocked('guest_replaced', planFindingMessages.changedHands({ ...fields, identity: own }), 'vmid'),
+      );
+    }
     if (state === null) return { diff };
     const name = desiredName(diff);
     const required = identity ?? (name === null ? null : `name=${name}`);
@@ -107,10 +124,23 @@ async function matchGuest(
   }
 }
 
+async function hasChangedHands(
+  update: ParsedDiff,
+  probe: ClusterProbe,
+  history?: EntryHistory,
+): Promise<boolean> {
+  if (update.op !== 'update' || update.payload.identity !== undefined) return false;
+  const appliedMs = (await history?.lastAppliedMs(update)) ?? null;
+  if (appliedMs === null) return false;
+  const timeline = (await readTaskHistory(probe)).timelines.of(update.payload.vmid);
+  return areOfOtherGuests(periodAt(timeline, toNodeSeconds(timeline, appliedMs)), periodAt(timeline));
+}
+
 type PlacedGuestFacts = GuestFacts & { readonly node: string };
 
 async function resolveAbsent(diff: ParsedDiff, probe: ClusterProbe): Promise<ResolvedEntry> {
-  const { vmid, identity, node } = diff.payload;
+  const { vmid, node } = diff.payload;
+  const identity = requiredIdentity(diff.payload);
   if (diff.op === 'update' || !(await probe.isVmidFree(vmid))) return { diff };
   if (diff.op === 'delete')
     return {
@@ -128,15 +158,16 @@ async function resolveDeletion(
   diff: ParsedDiff,
   guest: PlacedGuestFacts,
   probe: ClusterProbe,
-  wasDeleted?: WasDeleted,
+  history?: EntryHistory,
 ): Promise<ResolvedEntry> {
-  const { vmid, identity } = diff.payload;
+  const { vmid } = diff.payload;
+  const identity = requiredIdentity(diff.payload);
   const matches = async (required: string): Promise<boolean> =>
     guest.kind === diff.kind &&
     hasIdentity((await probe.guestConfig(guest.node, guest.kind, vmid)).values, required);
   const isGone =
     identity === undefined
-      ? diff.reason !== null && (await wasDeleted?.(vmid, diff.reason))
+      ? diff.reason !== null && (await history?.wasDeleted(vmid, diff.reason))
       : !(await matches(identity));
   if (isGone)
     return {

@@ -1,6 +1,7 @@
 import { parseDisk, sizeGibOf } from '../../../../base/guestDisk.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
 import type { DevicePayload, GuestPayload } from '../../../../contract/intent/guestPayload.ts';
+import { requiredIdentity } from '../../../../contract/intent/guestPayload.ts';
 import { type GuestConfigValues, guestOptions } from '../../../../contract/intent/options/guestOptions.ts';
 import { isFirmwareDisk } from '../../execution/guestCalls/devices.ts';
 import { bootDiskOf } from './bootDisk.ts';
@@ -45,7 +46,7 @@ export function toUpdate(creation: ParsedDiff, node: string, settings: GuestConf
 function unmanagedField({ kind, payload }: ParsedDiff): Pick<GuestPayload, 'unmanaged'> {
   if (payload.complete !== true && payload.baseline === undefined) return {};
   const listed = [...(payload.unmanaged ?? []), ...(payload.make_template === true ? ['template'] : [])];
-  if (payload.identity !== undefined) return listed.length === 0 ? {} : { unmanaged: listed };
+  if (requiredIdentity(payload) !== undefined) return listed.length === 0 ? {} : { unmanaged: listed };
   const unmanaged = guestOptions[kind].flatMap(({ isGenerated, field }) =>
     isGenerated === true ? field : [],
   );

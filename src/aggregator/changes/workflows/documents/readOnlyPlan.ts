@@ -125,7 +125,7 @@ async function compareEntry(
     settled,
     unapplied = [],
     uncompared,
-  } = await resolveEntry(visibleDiff, probe, context.wasDeleted);
+  } = await resolveEntry(visibleDiff, probe, context.history);
   const problems = [
     ...fieldFindings(withoutConversion(requested, settings)),
     ...(settled === undefined && diff.op !== 'delete' ? deviceFindings(diff) : []),

@@ -24,7 +24,7 @@ import { diffsHash, planHash } from '../../checks/documentEntries/planHash.ts';
 import { prefetch } from '../../checks/documentEntries/prefetch.ts';
 import { prepareCreate } from '../../checks/documentEntries/prepareCreate.ts';
 import { prepareUpdate } from '../../checks/documentEntries/prepareUpdate.ts';
-import type { ResolvedEntry, WasDeleted } from '../../checks/documentEntries/resolveEntry.ts';
+import type { EntryHistory, ResolvedEntry } from '../../checks/documentEntries/resolveEntry.ts';
 import { maxConcurrentEntries, resolveEntry } from '../../checks/documentEntries/resolveEntry.ts';
 import { mostSevere } from '../../checks/feasibility/findings.ts';
 import { nicFindings } from '../../checks/feasibility/nicFindings.ts';
@@ -56,7 +56,7 @@ export interface PlanContext {
   readonly settings: IntentSettings;
   /** Finds the open approval request for a guest in this cluster. */
   readonly findOpenRequest: (vmid: number) => Promise<OpenRequest | null>;
-  readonly wasDeleted?: WasDeleted | undefined;
+  readonly history?: EntryHistory | undefined;
   /** The entries that the document as a whole rules out, by index. */
   readonly problems?: ReadonlyMap<number, InvalidDiff['problem']>;
   /** The indexes of the entries whose `template` was replaced with `template_vmid`. */
@@ -173,13 +173,13 @@ export function parseEntry(
 async function resolveForCaller(
   diff: ParsedDiff,
   probe: ClusterProbe,
-  { actor, wasDeleted }: PlanContext,
+  { actor, history }: PlanContext,
 ): Promise<ResolvedEntry> {
   const exists = (await probe.facts()).guests.has(diff.payload.vmid);
   if (actor.has(permissionFor(exists ? 'update' : diff.op, diff.kind)))
-    return resolveEntry(diff, probe, wasDeleted);
+    return resolveEntry(diff, probe, history);
   const visible = withoutHiddenValues(diff, actor);
-  const entry = await resolveEntry(visible.diff, probe, wasDeleted);
+  const entry = await resolveEntry(visible.diff, probe, history);
   return { ...entry, unapplied: [...(entry.unapplied ?? []), ...visible.findings] };
 }
 
