@@ -2,6 +2,8 @@ import type { ChangeServices, WriteServices } from './aggregatorOptions.ts';
 import type { AlarmEngine } from './alarms/engine/alarmEngine.ts';
 import type { BackgroundOptions, CoreServices } from './backgroundServices.ts';
 import { createActorLookup } from './changes/facts/actorLookup.ts';
+import { AutomaticChanges } from './changes/workflows/automaticChanges.ts';
+import { BackupProtectionService } from './changes/workflows/backupProtection/backupProtectionService.ts';
 import { ConsoleService } from './changes/workflows/consoleProxy/consoleService.ts';
 import { IntentService } from './changes/workflows/intentService.ts';
 import { OriginalShutdownService } from './changes/workflows/recovery/originalShutdownService.ts';
@@ -21,11 +23,9 @@ export interface ChangeServicesOptions
 /** Assembles the services that change Proxmox or NetBox. A watching aggregator does not load this module. */
 export function openChangeServices(options: ChangeServicesOptions): ChangeServices {
   const proxmox = options.writeServices && createProxmoxServices(options.writeServices, options);
-  const { writeServices, collector, logger } = options;
-  const originals =
-    proxmox &&
-    writeServices &&
-    new OriginalShutdownService({ intent: proxmox.intent, store: writeServices.store, collector, logger });
+  const { writeServices } = options;
+  const automatic =
+    proxmox && writeServices && createAutomaticChanges(proxmox.intent, writeServices, options);
   const netbox = openNetBoxServices({ ...options, intent: proxmox?.intent ?? null });
   return {
     proxmox,
@@ -35,15 +35,27 @@ export function openChangeServices(options: ChangeServicesOptions): ChangeServic
       await netbox.start();
       await proxmox?.rolling.continueRuns();
       proxmox?.intent.cleanup.start();
-      originals?.start();
+      automatic?.start();
     },
     stopNetBox: netbox.stop,
     async dispose() {
-      await originals?.dispose();
+      await automatic?.dispose();
       await proxmox?.rolling.dispose();
       await proxmox?.intent.dispose();
     },
   };
+}
+
+function createAutomaticChanges(
+  intent: IntentService,
+  { store }: WriteServices,
+  { collector, logger }: ChangeServicesOptions,
+): AutomaticChanges {
+  const options = { intent, store, collector, logger };
+  return new AutomaticChanges(
+    { originals: new OriginalShutdownService(options), protections: new BackupProtectionService(options) },
+    options,
+  );
 }
 
 function createProxmoxServices(

@@ -55,7 +55,7 @@ export const initMessages = defineMessages('cliInit', {
   askAccess: 'What may Proxbox do (watch, operate, full)? [{level}]:',
   askLogs: 'Allow reading system logs? [Y/n]',
   askWrites:
-    'With write access, Proxbox turns off returning originals after a recovery by itself. To enable write access now, type {phrase}, or press Enter to stay read-only:',
+    "With write access, Proxbox makes two changes by itself: it protects a backup that another guest's job would prune, and turns off returning originals after a recovery. To enable write access now, type {phrase}, or press Enter to stay read-only:",
   selfApprovalIntro:
     'Deletions, rollbacks and overwrites need the approval of a second person. With self-approval, you will see what will be lost, and confirm by typing its name.',
   askSelfApproval: 'Allow self-approval, because you work alone? [y/N]',

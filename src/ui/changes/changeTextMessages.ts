@@ -55,10 +55,10 @@ export const changeTextMessages = defineMessages('changeText', {
   enableWritesTitle: 'Enable Write Access for {cluster}',
   enableAndApplyTitle: 'Enable Write Access and Apply the Plan to {cluster}',
   enableWritesPrompt:
-    'All users of the aggregator {connection} will be able to change {cluster}, subject to their permissions. After a recovery, Proxbox turns off returning originals by itself. Type {expected} to continue.',
+    "All users of the aggregator {connection} will be able to change {cluster}, subject to their permissions. By itself, Proxbox protects a backup that another guest's job would prune, and turns off returning originals after a recovery. Type {expected} to continue.",
   turnOnWrites: 'Enable Write Access…',
   enableOwnWritesPrompt:
-    'Proxbox will be able to change {cluster}. After a recovery, it turns off returning originals by itself. Type {expected} to continue.',
+    "Proxbox will be able to change {cluster}. By itself, it protects a backup that another guest's job would prune, and turns off returning originals after a recovery. Type {expected} to continue.",
 });
 
 /** The reason why a server accepts no changes. */

@@ -47,6 +47,7 @@ describe('the originals on a host that returns', function () {
   it('are turned off within a minute and announced, but only once', async () => {
     await loseSingleHost();
     await recover(site, toSpare);
+    site.loadsOnDemand = true;
     await site.start();
     assert.ok((await returnAndMeasure(100)) <= 60_000);
     assert.deepEqual([100, 101].map(stateOf), Array(2).fill(['stopped', false]));

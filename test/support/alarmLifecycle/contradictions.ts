@@ -147,6 +147,11 @@ export function enableWrites(site: Site): Promise<unknown> {
   });
 }
 
+/** Turns all writes off, so that Proxbox protects no backup by itself. */
+export function disableWrites(site: Site): Promise<unknown> {
+  return site.request('PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
+}
+
 async function isAnyReady(site: Site, steps: readonly object[]): Promise<boolean> {
   const reply = steps.length === 0 ? null : await ask(site, operationRoutes.check, { cluster, steps });
   return reply?.results.some(({ verdict, notes = [] }) => verdict === 'ready' && notes.length === 0) === true;

@@ -11,6 +11,7 @@ import { readWorkInProgress } from '../../../src/aggregator/changes/workflows/ro
 import { readPredictionSnapshot } from '../../../src/aggregator/serve/routes/readPredictionSnapshot.ts';
 import type { AuditJournal } from '../../../src/aggregator/store/audit/auditJournal.ts';
 import { createInMemoryKernelObservationStore } from '../../../src/aggregator/store/records/pinnedKernel.ts';
+import { createMemoryBackupInventories } from '../../../src/aggregator/store/repositories/backupInventoryRepository.ts';
 import type { RollingPreview } from '../../../src/contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../src/contract/rolling/rollingRoutes.ts';
 import type { ManualStep, RollingUpdate } from '../../../src/contract/rolling/rollingUpdate.ts';
@@ -202,6 +203,7 @@ export class RollingRig {
       audit: { list: async () => ({ entries: [], nextBefore: null }) },
       leases: { isHeld: async () => this.hasExecutor },
       recoveries: { list: async () => [] },
+      backupInventories: createMemoryBackupInventories(),
     };
     return this.cluster.startNotifying(() => listNotices(sources, this.cluster.clock.now()));
   }

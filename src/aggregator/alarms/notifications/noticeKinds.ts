@@ -14,6 +14,7 @@ const endTexts = {
   rollingUpdateWaiting: messages.manualStepEnded,
   rollingUpdateEnded: null,
   originalsKeptOff: null,
+  backupsProtected: null,
   testCopyRunning: messages.testCopyEnded,
 } as const satisfies Record<keyof typeof noticeKinds, unknown>;
 

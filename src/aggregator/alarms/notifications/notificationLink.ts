@@ -35,6 +35,7 @@ function pageOf(alarm: FleetAlarm): string {
       return `${linkedPages.rollingUpdate}?id=${subjectId}`;
     case 'selfApprovalEnabled':
     case 'originalsKeptOff':
+    case 'backupsProtected':
     case 'testCopyRunning':
       return linkedPages.activity;
     default:

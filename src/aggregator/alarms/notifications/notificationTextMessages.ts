@@ -86,6 +86,11 @@ export const notificationTextMessages = defineMessages('notificationText', {
     'The host of these originals has returned. As their recovery had ordered, Proxbox turned off their Start at boot, and shut down those that ran. Nothing was deleted.',
   originalsKeptOffNextStep:
     'To take them out of HA and of their backup jobs too, run "proxbox retire-originals --cluster {cluster}". To use an original again, stop its copy first.',
+  backupsProtected: 'Newest backup protected from pruning: {guests}',
+  backupsProtectedExplanation:
+    'Different guests have backups under one VMID, and a retention would count them together. Proxbox has protected {backups}, and moves that protection to each newer usable backup. Nothing was deleted.',
+  backupsProtectedNextStep:
+    'If another host uses the same storage, give each host its own directory or namespace. To undo the protection, remove it in Proxmox. Proxbox will not set it again.',
   testCopyRunning: 'Test copy {guest} may still be running',
   testCopyRunningNextStep:
     'Check the connection to the cluster and its write access, or stop the copy in Proxmox.',

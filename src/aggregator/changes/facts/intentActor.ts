@@ -48,6 +48,9 @@ export function onBehalfOf(
   };
 }
 
+/** The actor in the journal for the changes that Proxbox makes without a click. */
+export const automaticActorName = 'proxbox';
+
 /**
  * Returns the actor of steps that an earlier decision has authorized. It has every permission, so its steps must be fixed.
  *

@@ -3,18 +3,26 @@ import type { Store } from '../../store/store.ts';
 import { orphanedAfterMs } from '../execution/runs/orphanedAuditEntries.ts';
 
 /** The tables that {@link findStoredWork} reads. */
-export const workTables = ['audit', 'deletion_requests', 'intent_runs', 'rolling_updates'] as const;
+export const workTables = [
+  'audit',
+  'deletion_requests',
+  'intent_runs',
+  'recoveries',
+  'rolling_updates',
+] as const;
 
 /**
- * Returns whether the cleanup or the scheduler of rolling updates has work, or will have some if another process does
+ * Returns whether the cleanup, the scheduler of rolling updates or a recovery's order has work, or will have some if another process does
  * not finish it. This must cover all their lookups, because they are not loaded before. Rejects if the store fails.
  */
 export async function findStoredWork(store: Store): Promise<'due' | 'unfinished' | 'none'> {
-  const { approvalRequests, runs, rolling, audit, clock } = store;
+  const { approvalRequests, runs, rolling, recoveries, audit, clock } = store;
   await clock.sync();
   const due = [
     () => rolling.listActive(),
     () => runs.listAbandoned(clock.now()),
+    async () =>
+      (await recoveries.listGuests()).filter(({ keepOff }) => keepOff !== undefined && !keepOff.hasEnded),
     () => approvalRequests.listOpen(),
     () => approvalRequests.listTagged(),
     () => audit.listOpenBefore(clock.now() - orphanedAfterMs),

@@ -45,6 +45,20 @@ const exposureSchema = exposedBackupsSchema.extend({
 /** Backups that a retention will remove. */
 export type Exposure = z.infer<typeof exposureSchema>;
 
+/** The schema of a {@link NewestBackup}. */
+export const newestBackupSchema = exposedBackupsSchema
+  .pick({ vmid: true, kind: true, name: true, storage: true })
+  .extend({
+    isOwn: z.boolean(),
+    /** Tells the guests with this VMID apart. */
+    guestKey: z.string(),
+    node: z.string(),
+    volume: z.string(),
+    isProtected: z.boolean(),
+  });
+/** The newest usable backup of a guest whose backups another guest's job can prune. */
+export type NewestBackup = z.infer<typeof newestBackupSchema>;
+
 const ownershipSchema = z.object({
   restores: z.array(restoreSchema).catch([]),
   /** The guests that version 0.8.0 saw deleted on purpose. The ledger of the VMIDs starts with them. */
@@ -52,11 +66,19 @@ const ownershipSchema = z.object({
   /** Only the backups that their VMID does not explain. */
   series: z.array(seriesSchema).catch([]),
   exposed: z.array(exposureSchema).catch([]),
+  newest: z.array(newestBackupSchema).catch([]),
   pruned: z.array(prunedBackupsSchema).catch([]),
 });
 export type Ownership = z.infer<typeof ownershipSchema>;
 
-export const noOwnership: Ownership = { restores: [], deleted: [], series: [], exposed: [], pruned: [] };
+export const noOwnership: Ownership = {
+  restores: [],
+  deleted: [],
+  series: [],
+  exposed: [],
+  newest: [],
+  pruned: [],
+};
 
 /** Returns what the surveys of a cluster have stored. Rejects if the store fails. */
 export async function loadOwnership(

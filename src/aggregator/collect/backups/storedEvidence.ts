@@ -12,6 +12,7 @@ import { fromStoredSettings, newVolumePrefix, type TrackedSettings } from '../gu
 import type { IdChange } from '../vmids/relateGuests.ts';
 import type { LedgerStore } from '../vmids/vmidRecorder.ts';
 import { loadVanished, type VanishedGuest } from './backupInventory.ts';
+import { type BackupProtection, loadProtections } from './backupProtections.ts';
 import { ledgerStoreOf } from './ledgerStore.ts';
 import { loadOwnership, type Ownership } from './ownership.ts';
 import { type SavedInspection, savedInspectionsSchema } from './savedInspections.ts';
@@ -33,6 +34,7 @@ export interface StoredEvidence {
   lostGuests?(): Promise<VanishedGuest[]>;
   readonly ledger?: LedgerStore;
   ownership?(): Promise<Ownership>;
+  protections?(): Promise<BackupProtection[]>;
   saveOwnership?(ownership: Ownership, nowMs: number): Promise<void>;
   lastTests(): Promise<StoredRestoreTest[]>;
   testedBackups(vmid?: number): Promise<TestedBackup[]>;
@@ -82,6 +84,8 @@ function liveEvidenceOf(
       ),
     ledger: ledgerStoreOf(backupInventories, cluster),
     ownership: () => loadOwnership(backupInventories, cluster),
+    protections: async () =>
+      (await loadProtections(backupInventories)).filter((row) => row.cluster === cluster),
     saveOwnership: (ownership, nowMs) =>
       backupInventories.save(`owners:${cluster}`, nowMs, JSON.stringify(ownership)),
     lastTests: () => restoreTests.list(cluster),

@@ -10,7 +10,7 @@ const rowsPerStatement = 200;
 
 /** Keeps the last known backups of each cluster and backup server, because they matter most when it is down. */
 export interface BackupInventoryRepository {
-  /** @param subject `cluster:<key>`, `vanished:<key>`, `owners:<key>`, `vmids:<key>` or `server:<name>`. */
+  /** @param subject `cluster:<key>`, `vanished:<key>`, `owners:<key>`, `vmids:<key>`, `server:<name>` or `protections`. */
   load(subject: string): Promise<{ readonly readAtMs: number; readonly value: unknown } | null>;
   save(subject: string, readAtMs: number, json: string): Promise<void>;
   /** Records that the saved value was still current at this time. */

@@ -1,17 +1,23 @@
 import * as z from 'zod';
 import { unprovenSchema } from './backupAvailability.ts';
 
-/** Another guest's backups that will be pruned, because a job backs up the guest that has their VMID now. */
+/** A guest's backups that will be pruned, because a job backs up another guest with their VMID. */
 export const exposedBackupsSchema = z.object({
   vmid: z.number(),
   kind: z.enum(['qemu', 'lxc']).describe('The type of both guests.'),
   name: z.string().nullable().describe('The name of the guest in the backups.'),
-  job: z.string().describe('The ID of the job.'),
+  job: z.string().describe('The ID of the job. Empty for that of another host.'),
   storage: z.string().describe('The storage that holds the backups.'),
   count: z.number().describe('How many of the backups are not protected.'),
   isLost: z.boolean().describe('Whether that guest is known to be lost. Otherwise, it may be.'),
   isJobPruning: z.boolean().describe('False if only the backup server may prune them.'),
   unproven: unprovenSchema,
+  isOwn: z
+    .boolean()
+    .optional()
+    .describe('Set if they are of the guest that has the VMID here, and another host can prune them.'),
+  hasProtected: z.boolean().optional().describe('Set if the newest usable backup is protected.'),
+  protectionError: z.string().optional().describe('Why Proxbox could not protect the newest usable backup.'),
 });
 export type ExposedBackups = z.infer<typeof exposedBackupsSchema>;
 

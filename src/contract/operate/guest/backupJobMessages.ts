@@ -36,8 +36,11 @@ export const backupJobMessages = defineMessages('backupJobOperation', {
   protectStorageOption: 'Storage on which other guests have backups with this VMID.',
   protectBackupOption:
     "Volume ID of one backup with this VMID to protect, instead of the other guests' backups.",
+  protectSuccessorOption:
+    'Volume ID of a newer, protected backup. Removes the protection of `backup` instead, if Proxbox has set that by itself.',
+  protectionMoved: '{backup} is no longer protected, because {successor} is.',
   backupProtected: '{backup} is protected.',
-  protected: "The other guests' backups on {storage} are protected.",
+  protected: 'The backups that were at risk on {storage} are protected.',
   nothingToProtect: 'No other guest needs an unprotected backup with this VMID on {storage}.',
   added: 'The backup job {job} includes the guest.',
   created: 'A job backs up the guest to {storage} on the schedule {schedule}.',

@@ -14,20 +14,26 @@ export const protectBackups = declareGuestOperation({
   options: {
     storage: { type: 'text', description: messages.protectStorageOption() },
     backup: { type: 'text', description: messages.protectBackupOption(), isOptional: true },
+    successor: { type: 'text', description: messages.protectSuccessorOption(), isOptional: true },
   },
   supportsTemplates: true,
   ignoredLocks: 'any',
   confirmsWithNotes: true,
-  successMessage: ({ storage, backup }) =>
-    backup === undefined ? messages.protected({ storage }) : messages.backupProtected({ backup }),
-  noOpMessage: ({ storage, backup }) =>
-    backup === undefined ? messages.nothingToProtect({ storage }) : messages.backupProtected({ backup }),
+  successMessage: (options) => describeOne(options) ?? messages.protected(options),
+  noOpMessage: (options) => describeOne(options) ?? messages.nothingToProtect(options),
   effects: noEffects,
   call: {
     method: 'PUT',
     path: '{node}/storage/{storage}/content/{volume}',
     parameters: ['protected'],
-    buildParams: () => ({ protected: 1 }),
+    buildParams: ({ successor }) => ({ protected: successor === undefined ? 1 : 0 }),
     taskTypes: [],
   },
 });
+
+function describeOne({ backup, successor }: { backup?: string | undefined; successor?: string | undefined }) {
+  if (backup === undefined) return null;
+  return successor === undefined
+    ? messages.backupProtected({ backup })
+    : messages.protectionMoved({ backup, successor });
+}

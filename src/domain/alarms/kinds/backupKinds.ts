@@ -80,10 +80,12 @@ export const backupKinds = {
     ...dataProtectionProblem,
   },
   backupsExposed: {
-    name: "Another guest's backups at risk",
+    name: 'Backups under a shared VMID',
+    shortLabel: 'Backups at risk',
     description:
-      'A job backs up a guest whose VMID has backups of another guest that was not deleted. A retention will remove them in time.',
-    severities: ['warning'],
+      'A job backs up a guest whose VMID has backups of another guest that was not deleted. A retention will remove them in time. Another host can remove the own backups in the same way. It is critical if Proxbox could not protect the newest.',
+    severities: ['warning', 'critical'],
+    escalates: true,
     remedy: remedy.operation('Protect the backups, or delete them with Free Space if they are not needed.'),
     area: 'backups',
     order: 305,

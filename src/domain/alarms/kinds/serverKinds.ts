@@ -172,6 +172,12 @@ export const noticeKinds = {
     description: 'Proxbox has turned off the originals of recovered guests, because their host has returned.',
     severities: ['warning'],
   },
+  backupsProtected: {
+    name: 'Backups protected',
+    description:
+      "Proxbox has protected a guest's newest usable backup, because another guest's job could prune it.",
+    severities: ['warning'],
+  },
   testCopyRunning: {
     name: 'Test copy running',
     description: 'A test restore has not been able to stop its copy for a minute.',

@@ -18,9 +18,11 @@ const maxExplained = 3;
 /** How long removed backups are reported. */
 export const prunedReportMs = dayMs;
 
-/** Returns one alarm for each storage on which new guests' backups will replace those of other guests. */
+/** Returns one alarm for each storage on which one guest's backups will replace those of another. */
 export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
-  const exposed = entry.record.backups?.exposed ?? [];
+  const exposed = (entry.record.backups?.exposed ?? []).toSorted(
+    (a, b) => Number(b.isOwn === true) - Number(a.isOwn === true),
+  );
   return [...groupBy(exposed, ({ storage }) => storage)].map(([storage, rows]) => {
     // The operation needs a guest with that VMID in this cluster.
     const ids = new Set(
@@ -28,16 +30,20 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
     );
     const protect = presetButton('protect_backups', [...ids], { storage });
     const confirmable = rows.flatMap(({ vmid, unproven }) => (unproven?.canConfirm ? vmid : []));
+    const error = rows.find(({ protectionError }) => protectionError)?.protectionError;
     return clusterAlarm(entry, {
       kind: 'backupsExposed',
-      id: alarmIdOf('backupsExposed', entry.id, storage),
-      tone: 'warn',
+      id: alarmIdOf('backupsExposed', entry.id, error === undefined ? storage : `${storage} critical`),
+      tone: error === undefined ? 'warn' : 'fail',
       icon: 'archive',
       condition: messages.condition.message({ storage, guests: formatNameList(rows.map(guestLabel), 2) }),
-      explanation: joinSentences(...rows.slice(0, maxExplained).flatMap(explain)),
+      explanation: joinSentences(
+        error === undefined ? null : messages.notProtected({ error }),
+        ...rows.slice(0, maxExplained).flatMap(explain),
+      ),
       ...aboutGuests({ source, entry }, rows),
       nextStep: joinSentences(
-        rows.every(({ unproven }) => unproven) ? messages.unprovenNextStep() : messages.nextStep(),
+        nextStepFor(rows),
         ids.size > 1 ? messages.repeatAsRoot() : null,
         ...confirmable.slice(0, 1).map((vmid) => confirmGuestMessages.advice({ vmid })),
       ),
@@ -96,7 +102,17 @@ function aboutGuests(
   return { guests, headlineIncludesGuest: true, textIncludesAllGuests: rows.length <= 2 };
 }
 
+function nextStepFor(rows: readonly ExposedBackups[]): string {
+  if (rows.some(({ isOwn }) => isOwn)) return messages.otherHostNextStep();
+  return rows.every(({ unproven }) => unproven) ? messages.unprovenNextStep() : messages.nextStep();
+}
+
 function explain(row: ExposedBackups): string[] {
+  if (row.isOwn) return [messages.otherHost({ guest: guestLabel(row) })];
+  return [...explainOtherGuest(row), ...(row.hasProtected ? [messages.newestProtected()] : [])];
+}
+
+function explainOtherGuest(row: ExposedBackups): string[] {
   const { count, job, isLost, isJobPruning } = row;
   if (row.unproven !== undefined)
     return [

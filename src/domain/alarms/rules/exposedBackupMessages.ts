@@ -13,6 +13,11 @@ export const exposedBackupMessages = defineMessages('exposedBackups', {
   unprovenByJob: 'The retention of the job {job} will remove the old backups either way.',
   unprovenByServer:
     'The job {job} backs it up, so a prune job of the backup server would remove the old backups.',
+  otherHost:
+    'Another host backs up a guest with the VMID of {guest} to the same place, so its retention can remove the backups of {guest}.',
+  otherHostNextStep: 'Give each host its own directory or namespace. Until then, protect the newest backups.',
+  newestProtected: 'Its newest usable backup is protected.',
+  notProtected: 'Proxbox could not protect the newest backup: {error}',
   unprovenNextStep: 'Unless it is the same guest, protect the backups before the job runs.',
   repeatAsRoot: 'A command for root covers one VMID, so request the next one until this alarm ends.',
   pruned: '{count} {count:backup|backups} of {guests} removed from {storage}',

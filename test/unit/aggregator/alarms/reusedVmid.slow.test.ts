@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { disableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
@@ -104,7 +105,10 @@ describe('a guest that was deleted and restored', () => {
     const sentCount = site.sent.length;
     await watchSite(site);
     assert.deepEqual(await backupAlarms(site), [kind]);
-    assert.deepEqual(site.sent.slice(sentCount), []);
+    assert.deepEqual(
+      site.sent.slice(sentCount).filter(({ incident }) => incident.alarm.kind === kind),
+      [],
+    );
   }
 
   it('keeps its failed backup', async () => {
@@ -147,6 +151,7 @@ describe('a guest that was deleted and restored', () => {
 
   it('keeps its failed backup if it overwrites that other guest', async () => {
     await watchSite(site);
+    await disableWrites(site);
     await failAndDestroy();
     await admin.create('qemu', 300, 'interim');
     await admin.backUp(300);

@@ -8,6 +8,7 @@ import { type BackupList, ownerVmidOf, withFormerBackups } from '../../../../src
 import { sendDestroy } from '../../../../src/pve/pveClient.ts';
 import { attachBackups, reinstall } from '../../../../src/simulator/world/disasters.ts';
 import { addBackupServers, pullWithout } from '../../../support/alarmLifecycle/backupServerSteps.ts';
+import { disableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import { previewRetention } from '../../../support/alarmLifecycle/retention.ts';
@@ -317,6 +318,7 @@ describe('the owners of backups', () => {
 
   it("notices another host's backup that is followed closely by an own one", async () => {
     await open('qemu');
+    await disableWrites(site);
     addJob();
     await report();
     const foreign =
@@ -409,6 +411,7 @@ describe('the owners of backups', () => {
 
   it('thins out and counts the backups of each guest that has had a VMID separately', async () => {
     await open('lxc');
+    await disableWrites(site);
     await admin.restore(await admin.backUp(300), 301);
     await admin.destroy(300);
     await admin.create('lxc', 300, 'test');
@@ -518,6 +521,7 @@ describe('the owners of backups', () => {
     /** Returns the backups of the original before and after the restore, and that of the copy between them. */
     async function copyGuest(): Promise<string[]> {
       const before = await open('qemu', { hasSpare: true });
+      await disableWrites(site);
       await report();
       share();
       const other = guestLives(site, site.spare);
@@ -552,6 +556,7 @@ describe('the owners of backups', () => {
 
     it('ends the alarm and the refusal once the original is deleted, also without its logs', async () => {
       const before = await open('qemu', { hasSpare: true });
+      await disableWrites(site);
       await report();
       shareAsPbs();
       await guestLives(site, site.spare).restore(before, 300);

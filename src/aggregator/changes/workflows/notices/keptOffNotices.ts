@@ -4,7 +4,7 @@ import type { Notice } from '../../../alarms/notifications/noticeKinds.ts';
 import { notificationTextMessages as messages } from '../../../alarms/notifications/notificationTextMessages.ts';
 import type { Store } from '../../../store/store.ts';
 
-/** Returns a notice for each run that has turned off originals without a click.. */
+/** Returns a notice for each run that has turned off originals without a click. */
 export async function keptOffNotices(
   { recoveries, runs }: Pick<Store, 'runs'> & { readonly recoveries: Pick<Store['recoveries'], 'list'> },
   sinceMs: number,

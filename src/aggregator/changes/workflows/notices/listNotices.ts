@@ -7,6 +7,7 @@ import { hasExecutor } from '../rolling/rollingExecutors.ts';
 import { currentStep, parseRunState } from '../rolling/rollingState.ts';
 import { toWireRollingUpdate } from '../rolling/rollingView.ts';
 import { keptOffNotices } from './keptOffNotices.ts';
+import { protectionNotices } from './protectionNotices.ts';
 import { type Requesters, requestNotices } from './requestNotices.ts';
 import { selfApprovalNotices } from './selfApprovalNotices.ts';
 import { runningCopyNotices } from './testRestoreNotices.ts';
@@ -21,7 +22,8 @@ const unacknowledged = { guests: [], acknowledgement: null } satisfies Partial<N
 
 const unknownRequesters: Requesters = { canSelfApprove: async () => false, wasAlone: async () => false };
 
-interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'runs' | 'restoreTests'> {
+interface NoticeSources
+  extends Pick<Store, 'approvalRequests' | 'rolling' | 'runs' | 'restoreTests' | 'backupInventories'> {
   readonly recoveries: Pick<Store['recoveries'], 'list'>;
   readonly audit: Pick<Store['audit'], 'list'>;
   readonly leases: Pick<Store['leases'], 'isHeld'>;
@@ -33,7 +35,16 @@ interface NoticeSources extends Pick<Store, 'approvalRequests' | 'rolling' | 'ru
  * @param expireIn receives each duration after which the time alone can change the result.
  */
 export async function listNotices(
-  { approvalRequests, rolling, runs, restoreTests, recoveries, leases, audit }: NoticeSources,
+  {
+    approvalRequests,
+    rolling,
+    runs,
+    restoreTests,
+    recoveries,
+    backupInventories,
+    leases,
+    audit,
+  }: NoticeSources,
   nowMs: number,
   requesters = unknownRequesters,
   expireIn: (durationMs: number) => void = () => undefined,
@@ -53,6 +64,7 @@ export async function listNotices(
     ...(await selfApprovalNotices(audit, sinceMs)),
     ...(await runningCopyNotices({ runs, restoreTests }, nowMs, expireIn)),
     ...(await keptOffNotices({ recoveries, runs }, sinceMs)),
+    ...(await protectionNotices({ backupInventories, runs }, sinceMs)),
     ...updateNotices.flat(),
   ];
   for (const notice of notices) if (notice.sinceMs >= sinceMs) expireIn(notice.sinceMs - sinceMs);

@@ -15,7 +15,7 @@ import { acceptsNewVolumes } from '../../facts/cluster/clusterFacts.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
-import { internalActor } from '../../facts/intentActor.ts';
+import { automaticActorName, internalActor } from '../../facts/intentActor.ts';
 import type { ActionSubject } from '../approvals/actions/guardedAction.ts';
 import { overwriteMessages as messages } from '../approvals/actions/overwriteMessages.ts';
 import type { LiveGuest } from '../approvals/guestSnapshot.ts';
@@ -154,7 +154,9 @@ async function planBackup(context: PlanContext): Promise<Precaution | string> {
 }
 
 async function findRefusal({ operate, cluster }: PlanContext, step: OperationStep): Promise<string | null> {
-  const [check] = await operate.check(cluster, internalActor('proxbox', 'check', cluster.key), [step]);
+  const [check] = await operate.check(cluster, internalActor(automaticActorName, 'check', cluster.key), [
+    step,
+  ]);
   if (check?.verdict === 'ready') return null;
   const message = check?.message ?? '';
   if (check?.reason === 'cluster_unreachable') throw new ChangeRejectedError(502, check.reason, message);

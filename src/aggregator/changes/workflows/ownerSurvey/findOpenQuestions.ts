@@ -23,11 +23,16 @@ export interface StrayBackups {
   readonly listings: readonly BackupListing[];
 }
 
-/** A guest in an enabled job, whose VMID may have had another guest until a time. */
+/** A guest whose VMID may have had another guest until a time, and whose backups a job may prune. */
 export interface ReusedVmid {
   readonly vmid: number;
   readonly untilSeconds: number;
+  /** Its enabled jobs. */
   readonly jobs: readonly string[];
+  /** The storages that may have got another guest's backup since this one has had the VMID. */
+  readonly sharedStorages: readonly string[];
+  /** The time of the newest listed backup, which changes what is to be protected. */
+  readonly newestSeconds: number;
 }
 
 export interface OpenQuestions {
@@ -84,13 +89,19 @@ export function findOpenQuestions(
   );
   const suspects = new Set([...strays, ...(stored.ownership?.exposed ?? [])].map(({ vmid }) => vmid));
   const periodOf = (vmid: number): Period => periodAt(reader.vmids.timelineOf(vmid));
+  const straysByVmid = groupBy(strays, ({ vmid }) => vmid);
   const reused = guests.flatMap(({ guest: { vmid }, record }) => {
     const mayHideBackups =
       record.storages.some((storage) => storage.content === 'notVisible') &&
       (departures.has(vmid) || periodOf(vmid).line.start !== null);
     if (!suspects.has(vmid) && !mayHideBackups) return [];
     const jobs = record.jobs.flatMap(({ id, state }) => (state === 'disabled' ? [] : id));
-    return jobs.length === 0 ? [] : { vmid, jobs, untilSeconds: limits.get(vmid) || lastArrivalSeconds };
+    const sharedStorages = (straysByVmid.get(vmid) ?? []).flatMap(({ storage, listings }) =>
+      newestOf(listings) > periodOf(vmid).fromSeconds ? storage : [],
+    );
+    if (jobs.length + sharedStorages.length === 0) return [];
+    const untilSeconds = limits.get(vmid) || lastArrivalSeconds;
+    return { vmid, jobs, sharedStorages, untilSeconds, newestSeconds: newestOf(content.listingsOf(vmid)) };
   });
   const restores = guests.flatMap(({ guest }) => {
     const restore = restoreOf(periodOf(guest.vmid));
@@ -100,6 +111,10 @@ export function findOpenQuestions(
   const versions = new Map(guests.map(({ guest, version }) => [guest.vmid, version]));
   for (const { vmid } of [...strays, ...reused]) versions.delete(vmid);
   return { strays, reused, restores, settled: versions };
+}
+
+function newestOf(listings: readonly BackupListing[]): number {
+  return listings.flatMap(({ volumes }) => volumes).reduce((max, { ctime }) => Math.max(max, ctime ?? 0), 0);
 }
 
 /** Returns the time of each unsettled guest's newest backup on a storage, if none of its latest tasks explains it. */
@@ -115,7 +130,7 @@ export function findUnexplainedBackups(
         .some(({ run }) => run.startMs - taskMarginMs <= ms && ms <= (run.endMs ?? ms) + taskMarginMs);
     const times = reader.content
       .listingsOf(vmid)
-      .map(({ volumes }) => volumes.reduce((max, { ctime }) => Math.max(max, ctime ?? 0), 0))
+      .map((listing) => newestOf([listing]))
       .filter((seconds) => !isExplained(seconds * 1000));
     return times.length === 0 ? [] : [[vmid, Math.max(...times)]];
   });

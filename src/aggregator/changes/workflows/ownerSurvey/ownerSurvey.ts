@@ -6,6 +6,7 @@ import { unlistedVmids } from '../../../../contract/model/unlistedObjects.ts';
 import { prunedReportMs } from '../../../../domain/alarms/rules/exposedBackupAlarms.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
+import type { BackupProtection } from '../../../collect/backups/backupProtections.ts';
 import type { BackupReader } from '../../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../../collect/backups/backupRecords.ts';
 import type { OwnerSurveyor } from '../../../collect/backups/backupTracker.ts';
@@ -26,7 +27,7 @@ import {
   type StrayBackups,
 } from './findOpenQuestions.ts';
 import { findPrunedBackups } from './findPrunedBackups.ts';
-import { readExposure } from './readExposure.ts';
+import { type Exposures, readExposure } from './readExposure.ts';
 import { readRestoreRecord } from './readRestoreRecord.ts';
 import { readSeries } from './readSeries.ts';
 
@@ -138,24 +139,33 @@ export class OwnerSurvey implements OwnerSurveyor {
     const owners = new BackupOwners(probe, reader.onlineNodes[0] ?? '');
     const series = await this.#readSeries(owners, questions, known, reader);
     const current = { ...known, restores, series };
-    const exposed: Exposure[] = [];
+    const found: Exposures[] = [];
     for (const reused of questions.reused)
-      exposed.push(
-        ...((await orNull(readExposure(probe, owners, current, reused))) ??
-          this.#keepExposure(known, reused.vmid)),
+      found.push(
+        (await orNull(readExposure(probe, owners, current, reused))) ??
+          this.#keepExposure(known, reused.vmid),
       );
     const unlisted = unlistedVmids(reader.records.clusters[0]);
-    for (const row of known.exposed)
-      if (
-        (!backups.inputs.jobs.isComplete || unlisted.has(row.vmid)) &&
-        !questions.reused.some(({ vmid }) => vmid === row.vmid)
-      )
-        exposed.push(row);
-    const outcome = await this.#withPruned(probe, owners, known, exposed);
+    const isUnread = ({ vmid }: Pick<Exposure, 'vmid'>): boolean =>
+      (!backups.inputs.jobs.isComplete || unlisted.has(vmid)) &&
+      !questions.reused.some((reused) => reused.vmid === vmid);
+    found.push({ exposed: known.exposed.filter(isUnread), newest: known.newest.filter(isUnread) });
+    const { exposed, pruned } = await this.#withPruned(
+      probe,
+      owners,
+      known,
+      found.flatMap((each) => each.exposed),
+    );
+    const protections = (exposed.length > 0 && (await api.storedEvidence?.protections?.())) || [];
     // A new series can show that two guests with the same IDs existed side by side.
     if (series.length > known.series.length && series.some(({ owner }) => owner)) this.#repeatIn(0);
-    if (outcome.exposed.length > 0) this.#repeatIn(repeatsMs.open);
-    await reader.stored.setOwnership({ ...current, ...outcome });
+    if (exposed.length > 0) this.#repeatIn(repeatsMs.open);
+    await reader.stored.setOwnership({
+      ...current,
+      pruned,
+      exposed: exposed.map((row) => withProtectionError(row, protections)),
+      newest: found.flatMap((each) => each.newest),
+    });
   }
 
   /** Compares the storages with the earlier exposures. One that cannot be compared stays, because its backups may be gone. */
@@ -226,9 +236,12 @@ export class OwnerSurvey implements OwnerSurveyor {
       );
   }
 
-  #keepExposure({ exposed }: Ownership, vmid: number): Exposure[] {
+  #keepExposure({ exposed, newest }: Ownership, vmid: number): Exposures {
     this.#repeatIn(hourMs);
-    return exposed.filter((row) => row.vmid === vmid);
+    return {
+      exposed: exposed.filter((row) => row.vmid === vmid),
+      newest: newest.filter((row) => row.vmid === vmid),
+    };
   }
 
   #limit<T>(items: readonly T[]): T[] {
@@ -252,6 +265,19 @@ async function findTwinBackups(
   const wasRestored = (vmid: number) =>
     restoreOf(periodAt(backups.inputs.reader.vmids.timelineOf(vmid))) !== undefined;
   return new Map(unexplained.filter(([vmid]) => wasRestored(vmid) || hasTwin(clusters, vmid)));
+}
+
+function withProtectionError(
+  { protectionError: _, ...row }: Exposure,
+  protections: readonly BackupProtection[],
+): Exposure {
+  const error = protections.find(
+    (other) =>
+      ['failed', 'protecting'].includes(other.state) &&
+      keyOf(other) === keyOf(row) &&
+      other.name === row.name,
+  )?.error;
+  return error === undefined || row.hasProtected ? row : { ...row, protectionError: error };
 }
 
 function keyOf({ storage, vmid }: Pick<StraySeries, 'storage' | 'vmid'>): string {

@@ -1,20 +1,15 @@
 import { randomUUID } from 'node:crypto';
 import { groupBy } from '../../../../base/groupBy.ts';
-import type { Disposable } from '../../../../base/lifecycle.ts';
-import type { Logger } from '../../../../base/logger.ts';
 import { minuteMs } from '../../../../base/units.ts';
 import { allClusters } from '../../../../contract/access/clusterLimit.ts';
 import type { FleetRecords } from '../../../../contract/model/fleet.ts';
-import { HttpFailure } from '../../../../http/httpFailure.ts';
 import type { FleetCollector } from '../../../collect/collector.ts';
 import { clusterProblem } from '../../../collect/details/knownBackups.ts';
 import type { KeepOffOrder, RecoveredGuest } from '../../../store/repositories/recoveryRepository.ts';
 import type { Store } from '../../../store/store.ts';
-import { isStoreFailure } from '../../../store/storeFailure.ts';
 import { CopyReader } from '../../checks/guards/duplicates/copyReader.ts';
-import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
-import { internalActor } from '../../facts/intentActor.ts';
+import { automaticActorName, internalActor } from '../../facts/intentActor.ts';
 import { writeBlocker } from '../../facts/intentSettings.ts';
 import type { IntentService } from '../intentService.ts';
 import { planRetirement } from './retireOriginals.ts';
@@ -29,8 +24,7 @@ const concurrency = 10;
 export interface OriginalShutdownServiceOptions {
   readonly intent: IntentService;
   readonly store: Pick<Store, 'recoveries' | 'runs'>;
-  readonly collector: Pick<FleetCollector, 'onDidChange' | 'records'>;
-  readonly logger: Logger;
+  readonly collector: Pick<FleetCollector, 'records'>;
 }
 
 type OrderedOriginal = RecoveredGuest & { readonly keepOff: KeepOffOrder };
@@ -41,44 +35,13 @@ type OrderedOriginal = RecoveredGuest & { readonly keepOff: KeepOffOrder };
  */
 export class OriginalShutdownService {
   readonly #options: OriginalShutdownServiceOptions;
-  /** The round in progress for each cluster. */
-  readonly #rounds = new Map<string, Promise<void>>();
-  #subscription: Disposable | undefined;
 
   constructor(options: OriginalShutdownServiceOptions) {
     this.#options = options;
   }
 
-  start(): void {
-    const { collector, intent } = this.#options;
-    this.#subscription = collector.onDidChange(() => {
-      for (const cluster of intent.clusters) this.#startRound(cluster);
-    });
-  }
-
-  async dispose(): Promise<void> {
-    this.#subscription?.dispose();
-    await Promise.all(this.#rounds.values());
-  }
-
-  #startRound(cluster: IntentCluster): void {
-    if (this.#rounds.has(cluster.key)) return;
-    const round = this.#check(cluster).catch((error: unknown) => {
-      // The alarm about the original remains, and the next change of the cluster starts another round.
-      if (error instanceof HttpFailure || error instanceof ChangeRejectedError || isStoreFailure(error))
-        return;
-      this.#options.logger.error('could not keep the originals of recovered guests off', {
-        cluster: cluster.key,
-        error,
-      });
-    });
-    this.#rounds.set(
-      cluster.key,
-      round.finally(() => this.#rounds.delete(cluster.key)),
-    );
-  }
-
-  async #check(cluster: IntentCluster): Promise<void> {
+  /** Starts the shutdowns that are due in a cluster. Rejects if Proxmox or the store fails, or the run is refused. */
+  async check(cluster: IntentCluster): Promise<void> {
     const { intent, collector, store } = this.#options;
     const originals = (await cluster.api.storedEvidence?.cached?.originals()) ?? [];
     const records = collector.records(cluster.key);
@@ -144,7 +107,7 @@ export class OriginalShutdownService {
       });
     // Another aggregator may have been faster.
     if (!(await store.recoveries.changeOrders(recoveryUuid, changes))) return;
-    const actor = internalActor('proxbox', `recovery/${recoveryUuid}`, cluster.key);
+    const actor = internalActor(automaticActorName, `recovery/${recoveryUuid}`, cluster.key);
     await intent.operate.start(cluster, actor, { runUuid, steps, concurrency });
   }
 }

@@ -1,3 +1,4 @@
+import { dayMs } from '../../../../../base/units.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import type { GuestIdentity } from '../../../../../pve/guestIdentity.ts';
 import { canSeeBackups } from '../../../../../pve/permissions.ts';
@@ -12,14 +13,34 @@ import type { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import type { TaskHistory } from '../../../facts/cluster/taskHistory.ts';
 import type { JobGuest } from './jobRetention.ts';
 
-/** An unprotected backup of another guest that may still be needed. */
-export interface EndangeredBackup extends Archive {
+/** A backup under the VMID of a guest. */
+export interface ListedArchive extends Archive {
+  readonly isProtected: boolean;
+}
+
+/** A backup of another guest that may still be needed. */
+export interface EndangeredBackup extends ListedArchive {
   readonly name: string | null;
+  /** Equal for the backups of one guest, as long as it keeps its name and its IDs. */
+  readonly guestKey: string;
   /** Whether its guest is known to be lost. That is never said of another cluster's guest. */
   readonly isLost: boolean;
   /** Whether it may be of the guest that has its VMID, although nothing proves that. */
   readonly isUnproven: boolean;
 }
+
+/** The backups of several guests under one VMID on one storage, each newest first. */
+export interface SharedBackups {
+  readonly others: readonly EndangeredBackup[];
+  readonly own: readonly ListedArchive[];
+  /** Whether another host has recently backed up a guest with this VMID there, so that it can prune the own backups. */
+  readonly hasOtherWriter: boolean;
+  /** Whether an unprotected backup could not be assigned to a guest. */
+  readonly hasDoubt: boolean;
+}
+
+/** A host that has written nothing for longer than a monthly job pauses is taken as gone. */
+const writerTimeoutSeconds = (35 * dayMs) / 1000;
 
 /** Proxmox prunes only backups whose names end with their time. */
 const standardEnding = /\d\d(?:Z|_\d\d\.[a-z.\d]+)$/;
@@ -35,33 +56,38 @@ interface Search {
 }
 
 /**
- * Returns the backups that a retention would count as a guest's, although they are not, newest first. Unlike the guard of
+ * Returns the backups that a retention would count together, although they are of different guests. Unlike the guard of
  * a job edit, it needs evidence of another guest, because an alarm rests on it. Rejects with `HttpFailure`.
  */
 export async function listEndangered(
   { probe, owners, known, includesClaimed = false, untilSeconds = Number.POSITIVE_INFINITY }: Search,
   guest: Omit<JobGuest, 'pool'>,
   location: { readonly node: string; readonly storage: string },
-): Promise<{ backups: EndangeredBackup[]; ownVolids: string[]; hasDoubt: boolean }> {
+): Promise<SharedBackups> {
   const { vmid, kind } = guest;
   const tasks = await owners.readTasks();
   const timeline = tasks.timelines.of(vmid);
   const backups: EndangeredBackup[] = [];
-  const ownVolids: string[] = [];
+  const own: ListedArchive[] = [];
+  let newestForeignSeconds = Number.NEGATIVE_INFINITY;
   let hasDoubt = false;
-  for (const { volid, ctime, isPrunable } of await listBackupsOfVmid(probe, { ...location, vmid })) {
-    if (!isPrunable) continue;
-    hasDoubt ||= ctime === null;
+  for (const { volid, ctime, isPrunable, isProtected } of await listBackupsOfVmid(probe, {
+    ...location,
+    vmid,
+  })) {
+    if (!isPrunable && !isProtected) continue;
+    hasDoubt ||= ctime === null && !isProtected;
     if (ctime === null || parseBackupName(volid)?.kind !== kind) continue;
     const knownIdentity = findSeries(known.series, { volid, ctime })?.identity;
-    const backup = { volid, vmid, kind, ctime, knownIdentity, listedOn: location.node };
+    const backup = { volid, vmid, kind, ctime, isProtected, knownIdentity, listedOn: location.node };
     const relation = ctime > untilSeconds ? 'same' : await owners.relate(backup, guest);
-    if (relation === 'same') ownVolids.push(volid);
+    if (relation === 'same') own.push(backup);
     if (relation === 'same' || (relation === 'other' && (await owners.isOfDeletedTwin(backup)))) continue;
+    if (relation === 'other') newestForeignSeconds = Math.max(newestForeignSeconds, ctime);
     const [identity, [owner]] = await Promise.all([owners.identityIn(backup), owners.trace(backup)]);
     const isLost = owner?.state === 'lost' && owner.isOwn;
     if (relation === 'unknown' && !isLost && !isNewSince(periodAt(timeline), ctime)) {
-      hasDoubt = true;
+      hasDoubt ||= !isProtected;
       continue;
     }
     const isNeeded =
@@ -70,13 +96,31 @@ export async function listEndangered(
       backups.push({
         ...backup,
         isLost,
+        guestKey: JSON.stringify([identity?.name, identity?.uuid, identity?.macs]),
         // An unreadable backup can be of a guest that came without a task.
         isUnproven:
           relation === 'unproven' || (relation === 'unknown' && periodAt(timeline).line.start === 'appeared'),
         name: identity?.name ?? (isLost ? owner.name : null),
       });
   }
-  return { backups: backups.sort((a, b) => b.ctime - a.ctime), ownVolids, hasDoubt };
+  own.sort(byNewest);
+  const { fromSeconds, line } = periodAt(timeline);
+  // Only another host can have made a backup of another guest while this one had the VMID.
+  const heldSinceSeconds = Number.isFinite(fromSeconds)
+    ? fromSeconds
+    : Math.min(line.sinceSeconds, own.at(-1)?.ctime ?? Number.POSITIVE_INFINITY);
+  const hasOtherWriter =
+    newestForeignSeconds > Math.max(heldSinceSeconds, (own[0]?.ctime ?? 0) - writerTimeoutSeconds);
+  return { others: backups.sort(byNewest), own, hasOtherWriter, hasDoubt };
+}
+
+function byNewest(a: Archive, b: Archive): number {
+  return b.ctime - a.ctime;
+}
+
+/** Returns the backups that a retention can remove. */
+export function unprotected<Backup extends ListedArchive>(backups: readonly Backup[]): Backup[] {
+  return backups.filter(({ isProtected }) => !isProtected);
 }
 
 /** A deletion here says nothing about the guest of another host, whose backup the logs lack. */
@@ -108,7 +152,7 @@ function needsOldBackups(
 export async function listBackupsOfVmid(
   probe: ClusterProbe,
   query: { node: string; storage: string; vmid: number },
-): Promise<{ volid: string; ctime: number | null; isPrunable: boolean }[]> {
+): Promise<{ volid: string; ctime: number | null; isPrunable: boolean; isProtected: boolean }[]> {
   const { api } = probe;
   const permissions = await probe.privileges();
   if (permissions !== null && canSeeBackups(permissions, query.storage, query.vmid)) {
@@ -120,6 +164,7 @@ export async function listBackupsOfVmid(
     return volumes.map(({ volid, ctime, protected: isProtected }) => ({
       volid,
       ctime,
+      isProtected: isProtected === true,
       isPrunable: isProtected !== true && standardEnding.test(volid),
     }));
   }
@@ -131,6 +176,7 @@ export async function listBackupsOfVmid(
   return marks.map(({ volid, ctime, mark }) => ({
     volid,
     ctime,
+    isProtected: mark === 'protected',
     isPrunable: mark === 'keep' || mark === 'remove',
   }));
 }

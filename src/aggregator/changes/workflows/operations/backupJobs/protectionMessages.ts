@@ -15,6 +15,9 @@ export const protectionMessages = defineFindings('backupProtection', {
     'Used until the protection is removed',
     'A protected backup keeps its space until you remove the protection in Proxmox.',
   ),
+  protectionKept:
+    'Proxbox removes only a protection that it has set by itself, once a newer backup is protected. Remove any other in Proxmox.',
+  notProtected: 'Proxmox does not list the backup as protected.',
   ownersUnknown:
     'The guests in the backups on {storage} could not be determined. Check the storage, and that the token has VM.Backup, or protect the backups in Proxmox.',
   unfinished:

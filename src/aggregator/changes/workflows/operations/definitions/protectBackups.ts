@@ -8,7 +8,8 @@ import { nodePath } from '../../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { backupReadTimeoutMs } from '../../../../collect/backups/backupListing.ts';
 import { noOwnership } from '../../../../collect/backups/ownership.ts';
-import { listEndangered } from '../../../checks/guards/backups/listEndangered.ts';
+import { findNewestUsable } from '../../../checks/guards/backups/findNewestUsable.ts';
+import { listEndangered, unprotected } from '../../../checks/guards/backups/listEndangered.ts';
 import { changeResult } from '../../../execution/changeResult.ts';
 import { BackupOwners } from '../../../facts/backupOwners/backupOwners.ts';
 import { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
@@ -46,17 +47,37 @@ function checkStorage(api: ClusterApi, guest: GuestSubject, storage: string) {
   return findStorageBlocker(new ClusterProbe(api), { ...guest, pool: null }, storage);
 }
 
-/** A storage can limit the protected backups, so the newest of each guest comes first. */
+/** Allows only the step that moves an automatic protection forward, so that no person's protection is removed. */
+async function checkRelease(
+  api: ClusterApi,
+  guest: GuestSubject,
+  storage: string,
+  backup: string | undefined,
+  successor: string,
+) {
+  const protections = (await api.storedEvidence?.protections?.()) ?? [];
+  const isDue = protections.some(({ volume, state }) => volume === backup && state === 'releasing');
+  return isDue && successor !== backup && (await isProtected(api, guest, storage, successor))
+    ? null
+    : { code: 'protection_kept', message: messages.protectionKept() };
+}
+
+/** A storage can limit the protected backups, so the newest of each guest comes first, beginning with the own guest. */
 async function search(api: ClusterApi, guest: GuestSubject, storage: string) {
   const { node } = guest;
   const probe = new ClusterProbe(api);
   const known = (await api.storedEvidence?.ownership?.()) ?? noOwnership;
-  const { backups, hasDoubt } = await listEndangered(
+  const { own, others, hasOtherWriter, hasDoubt } = await listEndangered(
     { probe, known, includesClaimed: true, owners: new BackupOwners(probe, node) },
     guest,
     { node, storage },
   );
-  const guests = [...groupBy(backups, ({ name }) => name).values()];
+  const newestOwn = hasOtherWriter ? await findNewestUsable(api, { node, storage }, own) : undefined;
+  const backups = unprotected(others);
+  const guests = [
+    ...(newestOwn?.isProtected === false ? [[{ ...newestOwn, name: guest.name }]] : []),
+    ...groupBy(backups, ({ name }) => name).values(),
+  ];
   const ordered = new Set([...guests.flatMap(([newest]) => newest ?? []), ...backups]);
   return { guests, hasDoubt, volumes: [...ordered].map(({ volid }) => volid) };
 }
@@ -65,18 +86,20 @@ async function search(api: ClusterApi, guest: GuestSubject, storage: string) {
 export const protectBackups = guestOperation(declaration, {
   isIdempotent: true,
 
-  async isInDesiredState(guest, { storage, backup }, api, sent) {
+  async isInDesiredState(guest, { storage, backup, successor }, api, sent) {
     // The follow-up checks each backup again.
     if (sent?.isConfirmed && backup === undefined) return true;
     if ((await checkStorage(api, guest, storage)) !== null) return false;
-    if (backup !== undefined) return isProtected(api, guest, storage, backup);
+    if (backup !== undefined)
+      return (await isProtected(api, guest, storage, backup)) === (successor === undefined);
     const { volumes, hasDoubt } = await search(api, guest, storage);
     return volumes.length === 0 && !hasDoubt;
   },
 
-  async blocker(guest, { storage, backup }, api) {
+  async blocker(guest, { storage, backup, successor }, api) {
     const unusable = await checkStorage(api, guest, storage);
     if (unusable !== null) return unusable;
+    if (successor !== undefined) return checkRelease(api, guest, storage, backup, successor);
     if (backup !== undefined) {
       const message = messages.notListed({ node: guest.node, guest: guestLabel(guest), storage, backup });
       return (await findBackup(api, guest, storage, backup)) ? null : { code: 'backup_not_found', message };
@@ -89,7 +112,8 @@ export const protectBackups = guestOperation(declaration, {
 
   async findings(guest, api, options) {
     if (options === undefined) return [];
-    const { storage, backup } = options;
+    const { storage, backup, successor } = options;
+    if (successor !== undefined) return [];
     if (backup !== undefined)
       return [messages.willProtectOne.finding({ backup }), messages.lastingEffect.finding()];
     const { guests } = await search(api, guest, storage);
@@ -108,14 +132,14 @@ export const protectBackups = guestOperation(declaration, {
     return { volume };
   },
 
-  async rootCommands(_own, guest, { storage, backup }, api) {
+  async rootCommands(_own, guest, { storage, backup, successor }, api) {
     const volumes = backup === undefined ? (await search(api, guest, storage)).volumes : [backup];
     // `pvesh` does not decode its path.
     return volumes.map((volume) =>
       pveshLine({
         method: 'PUT',
         path: `${nodePath(guest.node)}/storage/${storage}/content/${volume}`,
-        params: { protected: 1 },
+        params: { protected: successor === undefined ? 1 : 0 },
       }),
     );
   },
