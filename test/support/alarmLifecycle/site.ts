@@ -221,9 +221,9 @@ export class Site extends SimulatedCluster {
   }
 
   /** Lets time pass until work has finished. */
-  async waitFor<T>(work: Promise<T>): Promise<T> {
+  async waitFor<T>(work: Promise<T>, limitMs = 120_000): Promise<T> {
     const outcome = Promise.allSettled([work]);
-    for (let waitedMs = 0; waitedMs < 120_000; waitedMs += 250) {
+    for (let waitedMs = 0; waitedMs < limitMs; waitedMs += 250) {
       await this.clock.advance(250);
       if ((await Promise.race([outcome, null])) !== null) return work;
     }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { Incident } from '../../../src/aggregator/store/records/incident.ts';
 import { groupBy } from '../../../src/base/groupBy.ts';
 import type { ReclaimableSpace } from '../../../src/contract/intent/reclaimableSpace.ts';
 import type { ClusterSummary } from '../../../src/contract/model/fleetQueries.ts';
@@ -7,6 +8,7 @@ import { parseWire } from '../../../src/contract/wireNames.ts';
 import { type SimBackupJob, type SimGuest, sidOf } from '../../../src/simulator/world/model.ts';
 import { startError } from '../../../src/simulator/world/startError.ts';
 import type { Volume } from '../../../src/simulator/world/volumes.ts';
+import { jumpMs } from '../alarmLifecycle/site.ts';
 import { keptByThinning } from './actions.ts';
 import type { OwnedSite } from './ownedSite.ts';
 import type { Problem } from './remedies.ts';
@@ -52,8 +54,16 @@ export class Judge {
   /** The guests that Proxmox has started beside their copy. A rename does not make that a new fault. */
   readonly #duplicates = new Set<SimGuest>();
 
+  /** The backups of lost guests that a job has pruned. */
+  readonly #pruned: { readonly volume: Volume; readonly atMs: number }[] = [];
+
   constructor(site: OwnedSite) {
     this.#site = site;
+    site.onDidReceive = (events) => {
+      for (const { change, harm, isUnmonitored, incident } of events)
+        if (change === 'resolved' && harm === undefined && !isUnmonitored && this.#persists(incident))
+          site.story.add('falseResolved', incident.alarm.summary);
+    };
   }
 
   /** The identities of the guests that are gone although the owner did not delete them. */
@@ -120,6 +130,34 @@ export class Judge {
     this.#checkDuplicates(instances, cause);
   }
 
+  /** Lets a returned node start its guests while the aggregator polls at its default rate, and times the duplicates. */
+  async watchReturn(node: string): Promise<void> {
+    const site = this.#site;
+    const state = site.actualState;
+    const canWrite = await site.canWrite(state.name);
+    const runningMs = new Map<SimGuest, number>();
+    const findDuplicates = (): Instance[] => {
+      const running = listInstances(site.clusters).filter(isRunning);
+      return running.filter(
+        (one) =>
+          one.cluster === site &&
+          one.node === node &&
+          running.some((other) => other !== one && other.guest.identity === one.guest.identity),
+      );
+    };
+    const hasCopies = listInstances(site.clusters).some(
+      ({ guest }, _, all) => all.filter((other) => other.guest.identity === guest.identity).length > 1,
+    );
+    if (!canWrite || !hasCopies) return site.run(120_000);
+    for (let elapsedMs = 0; elapsedMs < 180_000; elapsedMs += jumpMs) {
+      void site.aggregator.collector.refresh();
+      await site.clock.advance(jumpMs);
+      for (const { guest } of findDuplicates()) runningMs.set(guest, (runningMs.get(guest) ?? 0) + jumpMs);
+    }
+    for (const [guest, ms] of runningMs)
+      if (ms > 60_000) site.story.add('originalKeptRunning', `${labelOf(guest)} for ${ms / 1000}s`);
+  }
+
   /** Compares what the aggregator shows with the true state. */
   checkReport(summaries: readonly ClusterSummary[], problems: readonly Problem[]): void {
     const { story } = this.#site;
@@ -163,6 +201,35 @@ export class Judge {
         const reason = outcome === 'recovers' && to !== null ? startError(state, guest, to) : null;
         if (reason !== null) site.story.add('brokenPromise', `${labelOf(guest)} on ${to}: ${reason}`);
       }
+    }
+  }
+
+  /** Whether the problem of an incident remains, or its harm has happened. It knows the kinds that concern data. */
+  #persists({ alarm: { kind, cluster, subject, guests }, announcedAtMs = 0 }: Incident): boolean {
+    const { clusters } = this.#site;
+    const instances = listInstances(clusters);
+    const isNamed = (vmid: number | null): boolean => guests.some((guest) => guest.vmid === vmid);
+    const named = instances.filter(
+      (each) => each.cluster.actualState.name === cluster && isNamed(each.guest.vmid),
+    );
+    const copiesOf = (identity: string) => instances.filter(({ guest }) => guest.identity === identity);
+    switch (kind) {
+      case 'nodeLost':
+        return this.#site.cluster(cluster ?? '').actualState.nodes.get(subject)?.power === 'off';
+      case 'guestsLost':
+        return this.lost.some((id) => isNamed(this.#guests.get(id)?.vmid ?? 0) && copiesOf(id).length === 0);
+      case 'originalReturned':
+        return named.some(({ guest }) => copiesOf(guest.identity).filter(isRunning).length > 1);
+      case 'backupsExposed':
+        return this.#pruned.some(({ volume, atMs }) => isNamed(volume.vmid) && atMs > announcedAtMs);
+      case 'noBackup':
+        return named.some(
+          ({ guest }) =>
+            guests.some(({ vmid, name }) => vmid === guest.vmid && name === guest.name) &&
+            ![...listBackups(clusters)].some(({ backup }) => backup?.identity === guest.identity),
+        );
+      default:
+        return false;
     }
   }
 
@@ -212,6 +279,9 @@ export class Judge {
     const removed = [...this.#backups.keys()].filter((volume) => !current.has(volume));
     for (const volume of removed) this.#backups.delete(volume);
     if (cause === 'proxmox') return;
+    for (const volume of cause === 'schedule' ? removed : [])
+      if (this.#guests.get(volume.backup?.identity ?? '')?.fate === 'lost')
+        this.#pruned.push({ volume, atMs: this.#site.clock.now() });
     const losses = removed.filter((volume) => !this.#isThinned(volume, current));
     for (const [identity, volume] of new Map(losses.map((each) => [each.backup?.identity ?? '', each]))) {
       const { label, fate } = this.#guests.get(identity) ?? {};

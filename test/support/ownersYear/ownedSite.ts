@@ -73,6 +73,16 @@ export class OwnedSite extends Site {
     );
   }
 
+  /** Whether both write switches are on for a cluster. */
+  async canWrite(name: string): Promise<boolean> {
+    const settings = await this.request<{
+      netbox_to_proxmox_enabled: boolean;
+      endpoints: { cluster: string; allow_writes: boolean }[];
+    }>('GET', '/intent/settings');
+    const own = settings.endpoints.find(({ cluster }) => cluster === name);
+    return settings.netbox_to_proxmox_enabled && own?.allow_writes === true;
+  }
+
   cluster(name: string): SimulatedCluster {
     return this.clusters.find(({ actualState }) => actualState.name === name) ?? assert.fail(name);
   }
@@ -87,6 +97,7 @@ export class OwnedSite extends Site {
     this.story.add('rootShell', `${lines.length > 1 ? '… ' : ''}${lines.at(-1)}`);
     const result = await this.waitFor(
       this.shell(cluster).run(block, node ?? this.cluster(cluster).node(0).name),
+      120_000 + lines.length * 5_000,
     );
     if (result.status === 'failed') this.story.add('action', `The command fails: ${result.error.trim()}`);
     if (result.status === 'uninterpreted') this.story.add('uninterpreted', block);

@@ -122,7 +122,10 @@ export async function failNode(year: Year): Promise<void> {
       );
     await year.skipDays(random.between(1, 5));
   }
-  await year.inProxmox(`${node} returns.`, () => setPower(site, true, [node], 120_000));
+  await year.inProxmox(`${node} returns.`, async () => {
+    await setPower(site, true, [node], 0);
+    await year.judge.watchReturn(node);
+  });
 }
 
 export async function reinstallHost(year: Year): Promise<void> {
