@@ -70,7 +70,8 @@ export class NetBoxDeletions {
     if (request.state === 'pending') {
       const canApprove = actor.has(decidePermission) && rules.requiresPersonToApprove !== true;
       const gap = isTrusted
-        ? findApprovalGap(deletion.request, request, rules)
+        ? (findApprovalGap(deletion.request, request, rules) ??
+          (deletion.isNetBoxConfigured ? null : pluginBackendMessages.netboxNotPinned()))
         : pluginBackendMessages.trustHint({ actor: actor.actor });
       if (!canApprove || gap !== null)
         throw new ChangeRejectedError(

@@ -93,16 +93,24 @@ export class Plugin implements Disposable {
       // Which endpoints add a cluster also depends on the configuration, which can be reloaded.
       read: async () => ((await this.endpoints.list()).length > 0 ? 0 : untilChanged),
     });
-    const openResolver = async (): Promise<GuestResolver> =>
-      new GuestResolver({
+    const openResolver = async (): Promise<GuestResolver> => {
+      // One request reads one NetBox, even if another is registered meanwhile.
+      let registered: Promise<ResolvedNetBox> | undefined;
+      const resolve = (): Promise<ResolvedNetBox> => {
+        registered ??= this.netbox.resolve();
+        return registered;
+      };
+      return new GuestResolver({
         registrations: await this.endpoints.registrations(),
         clusterOf: (key) => options.intent.clusterOf(key),
+        isNetBoxConfigured: async () => this.netbox.isConfigured(await resolve()),
         openNetBox: async () => {
-          const config = await this.netbox.resolve();
+          const config = await resolve();
           const callDeadlineMs = Math.min(config.callDeadlineMs, lookupTimeoutMs);
           return openNetBox({ ...config, callDeadlineMs }, readFileSync);
         },
       });
+    };
     this.changes = new PluginChanges({ intent: options.intent, openResolver, clock, logger: options.logger });
     this.deletions = new NetBoxDeletions({
       intent: options.intent,

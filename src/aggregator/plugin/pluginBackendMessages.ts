@@ -25,6 +25,8 @@ export const pluginBackendMessages = defineMessages('pluginBackend', {
     'Proxbox approval request {id} was created for this deletion. Nothing has been deleted yet. It must be approved and executed in the Proxbox extension. NetBox cannot show the outcome.',
   trustHint:
     'If this key is used only by NetBox, you can trust approvals made in NetBox by adding "{actor}" to approvals.trustedNetBoxActors in the aggregator configuration.',
+  netboxNotPinned:
+    'The approval is in a NetBox that a key has registered, so it does not count. Add that NetBox as "netbox" to the aggregator configuration.',
   approvalUnread:
     'The deletion request could not be read from NetBox. Check that it exists for this guest, and that the NetBox token can view deletion requests.',
   notApprovedInNetBox: 'The state of the deletion request in NetBox is "{state}", so it is not an approval.',

@@ -107,6 +107,11 @@ export class PluginNetBoxRegistration {
     return netbox.config;
   }
 
+  /** Whether these are the settings of the configuration file, which no key can replace. */
+  isConfigured(config: ResolvedNetBox): boolean {
+    return config === this.#options.configured;
+  }
+
   #decryptToken({ sealed, fields }: PluginRecord): string | null {
     const { vault } = this.#options;
     return sealed === null

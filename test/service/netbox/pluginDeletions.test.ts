@@ -22,9 +22,11 @@ describe('a deletion that was approved in NetBox', () => {
   let admin: PluginClient;
   let opened: OpenedAggregator;
   let trustedNetBoxActors: string[] | undefined;
+  let isConfigured: boolean;
 
   beforeEach(async () => {
     trustedNetBoxActors = ['netbox'];
+    isConfigured = true;
     fixture = await PluginFixture.start();
     netbox = await startStandIn({ hasPlugin: true });
   });
@@ -33,7 +35,7 @@ describe('a deletion that was approved in NetBox', () => {
   /** @param more permissions of the plugin's key in addition to requesting deletions */
   const open = async (...more: 'authorize_deletion_request'[]): Promise<void> => {
     ({ plugin, admin, opened } = await fixture.open(['lab', 'edge'], {
-      netbox: { url: netbox.url, token: netbox.token },
+      ...(isConfigured && { netbox: { url: netbox.url, token: netbox.token } }),
       approvals: { trustedNetBoxActors },
       apiKeys: [
         {
@@ -147,6 +149,13 @@ describe('a deletion that was approved in NetBox', () => {
 
   it('is not trusted for the name of the key', async () => {
     trustedNetBoxActors = undefined;
+    await open('authorize_deletion_request');
+    await requestInNetBox();
+    await assertRefused();
+  });
+
+  it('is not trusted from a NetBox that only the key has registered', async () => {
+    isConfigured = false;
     await open('authorize_deletion_request');
     await requestInNetBox();
     await assertRefused();

@@ -36,6 +36,7 @@ import {
 /** Finds the Proxmox guest that a request from the NetBox plugin refers to. */
 
 export interface GuestResolverOptions {
+  readonly isNetBoxConfigured: () => Promise<boolean>;
   readonly registrations: readonly EndpointRegistration[];
   readonly clusterOf: (key: string) => IntentCluster | null;
   /** Opens a new client. Rejects with `RegistrationError` when the plugin has registered no usable NetBox. */
@@ -67,6 +68,8 @@ export interface ResolvedChange {
 
 /** A deletion with its target cluster. */
 export interface ResolvedDeletion {
+  /** Set if the request was looked up in the NetBox of the configuration file, not in one that a key has registered. */
+  readonly isNetBoxConfigured?: boolean;
   readonly cluster: IntentCluster;
   /** `null` if NetBox has no such request or cannot be read. */
   readonly request: NetBoxDeletionRequest | null;
@@ -205,7 +208,7 @@ export class GuestResolver implements Disposable {
         : this.#cluster(key);
     links.requireWrites(cluster.key);
     if (vm?.name != null) await this.#requireRecordedIdentity(cluster, target.vmid, { ...vm, name: vm.name });
-    return { cluster, request: vm };
+    return { cluster, request: vm, isNetBoxConfigured: await this.#options.isNetBoxConfigured() };
   }
 
   /** Returns the name of the user whose merge started an apply job, or `null` if NetBox does not reveal it. */
