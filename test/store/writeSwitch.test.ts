@@ -125,6 +125,20 @@ describeOnEngines('write access', (stores) => {
     assert.equal((await opened.writeServices!.store.settings.read()).intent_deletion_request_ttl_days, 7);
   });
 
+  it('exports a stored command line only to an administrator', async () => {
+    const message = "command 'mysqldump --secret-argument' failed: exit code 1";
+    await server.opened.writeServices?.store.audit.event({
+      actor: 'mira',
+      action: 'start',
+      result: 'failed',
+      message,
+      outcome: { message },
+    });
+    const hasArgument = async (key: string) =>
+      (await server.request(key, 'GET', '/audit/export?format=csv')).text.includes('--secret-argument');
+    assert.deepEqual([await hasArgument(viewerKey), await hasArgument(miraKey)], [false, true]);
+  });
+
   it('exports the journal as JSON and CSV', async () => {
     const { request: ask } = server;
     await ask(miraKey, 'PATCH', '/intent/settings', { intent_deletion_request_ttl_days: 3 });

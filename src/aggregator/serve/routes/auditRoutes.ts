@@ -1,8 +1,10 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { auditRoutes } from '../../../contract/intent/audit.ts';
-import { exportCsv, exportJson } from '../../store/audit/auditExport.ts';
+import { authorize, wholeFleet } from '../../identity/authorize.ts';
+import { exportCsv, exportJson, withoutCommands } from '../../store/audit/auditExport.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
+import type { AuditRow } from '../../store/database/schema.ts';
 import type { RouteRegistrar } from '../routeRegistrar.ts';
 import { identityOf } from './identityRoutes.ts';
 
@@ -20,10 +22,14 @@ export function registerAuditRoutes(registrar: RouteRegistrar, audit: AuditJourn
     const pages = audit.pages({ ...filter, clusters: identityOf(request).clusters });
     // Read the first page before sending anything, so that a store failure becomes a proper error response.
     const first = await pages.next();
+    // Only unchanged rows can be verified outside the store.
+    const toShown = authorize(identityOf(request), 'admin', wholeFleet)
+      ? (rows: readonly AuditRow[]) => rows
+      : withoutCommands;
     const all = async function* () {
       if (first.done === true) return;
-      yield first.value;
-      yield* pages;
+      yield toShown(first.value);
+      for await (const rows of pages) yield toShown(rows);
     };
     reply.hijack();
     reply.raw.writeHead(200, {

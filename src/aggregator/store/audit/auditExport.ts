@@ -1,5 +1,6 @@
 import { csvCell } from '../../../base/csv.ts';
 import type { AuditRow } from '../database/schema.ts';
+import { withoutStoredCommands } from './scrub.ts';
 
 /** Exports the audit log as JSON or CSV. */
 
@@ -45,6 +46,19 @@ export async function* exportCsv(pages: Pages): AsyncGenerator<string> {
       })
       .join('');
   }
+}
+
+/** Removes the command lines that rows up to 0.8.0 have in their results. */
+export function withoutCommands(rows: readonly AuditRow[]): AuditRow[] {
+  return rows.map((row) =>
+    row.phase === 'begin'
+      ? row
+      : {
+          ...row,
+          message: withoutStoredCommands(row.message),
+          details_json: JSON.stringify(withoutStoredCommands(JSON.parse(row.details_json))),
+        },
+  );
 }
 
 function toRecord({ at_ms, details_json, ...row }: AuditRow) {
