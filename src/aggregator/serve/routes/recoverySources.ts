@@ -90,8 +90,15 @@ export function createRecoverySources({
         record.freshness.error === null && records?.nodes.find(({ name }) => name === node)?.online === true;
       return jobs.flatMap((job) => (job.vmid === vmid ? { job, isOnline: isOnline(job.target) } : []));
     },
-    offlineSinceMs: (cluster, node) =>
-      collector.records(cluster)?.nodes.find(({ name }) => name === node)?.offlineSinceMs ?? null,
+    offlineSinceMs(cluster, node) {
+      const seenMs =
+        collector.records(cluster)?.nodes.find(({ name }) => name === node)?.offlineSinceMs ?? null;
+      // The start of an alarm outlasts a restart of the aggregator.
+      const alarm = alarms
+        .all()
+        .find((each) => each.kind === 'nodeLost' && each.cluster === cluster && each.subject === node);
+      return seenMs === null ? null : Math.min(seenMs, alarm?.sinceMs ?? seenMs);
+    },
     downVmids(cluster, node) {
       const entry = alarms.entries().find(({ record }) => record.key === cluster);
       if (entry === undefined) return [];

@@ -72,6 +72,29 @@ for (const loss of ['an offline node', 'a reinstalled host'])
           await expectPlan(kind, { start: false, findings: [{ code: 'may_be_replaced' }] });
         });
 
+    if (isOffline) {
+      const staysOff = { start: false, findings: [{ code: 'may_be_replaced' }] };
+
+      it('stays off beside an older guest that was given the address after the loss', async () => {
+        await createOther('qemu', 'BC:24:11:77:00:01');
+        await lose();
+        const net0 = `virtio=${macs.qemu},bridge=vmbr0`;
+        await site.waitFor(
+          site.operatorApi.write('PUT', `/nodes/sim-n01/qemu/${otherVmid}/config`, { net0 }),
+        );
+        await save();
+        await expectPlan('qemu', staysOff);
+      });
+
+      it('stays off beside a new guest after a restart of the aggregator', async () => {
+        await lose();
+        await createOther('qemu', macs.qemu);
+        await site.start();
+        await save();
+        await expectPlan('qemu', staysOff);
+      });
+    }
+
     it('starts beside a new VM whose device is disconnected', async () => {
       await lose();
       await createOther('qemu', macs.qemu, ',link_down=1');

@@ -210,9 +210,9 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
   notRecorded:
     'It is not among the last known guests, so it may have been deleted or may run on another host. It starts only if you choose to start it.',
   macReused:
-    "{guest} is a new guest with this guest's MAC address. Shut it down or change its address before you start this one.",
+    "{guest} has taken this guest's MAC address. Shut it down or change its address before you start this one.",
   macReusedElsewhere:
-    "A new guest on another cluster has this guest's MAC address. Shut it down or change its address before you start this one.",
+    "A guest on another cluster has taken this guest's MAC address. Shut it down or change its address before you start this one.",
   mayBeSameGuest:
     "{guest} has this guest's MAC address, and may be this guest with its own disks, which can be newer than the backup. If it is another guest, shut it down or change its address before you start this one.",
   mayBeSameGuestElsewhere:

@@ -90,6 +90,22 @@ export function copyOf({ recovery, newVmid, kind, identity }: RecoveredGuest): C
   return { cluster: recovery.target, vmid: newVmid, kind, identity };
 }
 
+/** Whether a guest has got one of a lost guest's MAC addresses since that was last seen, as far as the history shows. */
+async function wasGivenAddress(
+  { api }: ClusterProbe,
+  vmid: number,
+  { identity, seenAtSeconds }: CopyAddress,
+): Promise<boolean> {
+  if (seenAtSeconds === undefined) return false;
+  const macs = identity.macs.map((mac) => mac.toLowerCase());
+  const hasMac = (ids: readonly string[]): boolean => macs.some((mac) => ids.includes(mac));
+  // The entry without `after` has the last recorded addresses, so it stands for a change that is not recorded yet.
+  return ((await api.storedEvidence?.idChanges(vmid)) ?? []).some(
+    ({ before, after, atMs = Number.POSITIVE_INFINITY }) =>
+      !hasMac(before) && (after === null || hasMac(after)) && atMs > seenAtSeconds * 1000,
+  );
+}
+
 /** Caches its reads, so it must not outlive one plan or check. */
 export class CopyReader {
   readonly #sources: CopySources | undefined;
@@ -167,8 +183,11 @@ export class CopyReader {
       isNew || (period !== undefined && lostPeriod != null && areOfOtherGuests(period, lostPeriod));
     const isUnproven = period?.line.start === 'appeared' && (match === 'same' || match === 'plausible');
     // Guests that had one address before the loss were set up that way.
-    const hasAddress = (match !== 'different' && haveSameIds(identity, current)) || (isNew && usesAddress);
-    if (isAnother && !(isUnproven && acceptsUnproven))
+    const hasGainedAddress =
+      usesAddress && match === 'different' && !isNew && (await wasGivenAddress(probe, vmid, address));
+    const hasAddress =
+      (match !== 'different' && haveSameIds(identity, current)) || (isNew && usesAddress) || hasGainedAddress;
+    if (hasGainedAddress || (isAnother && !(isUnproven && acceptsUnproven)))
       return hasAddress
         ? {
             state: 'gone',
