@@ -24,6 +24,10 @@ export function saveBackupInventories({
   intervalMs,
 }: InventorySavingOptions): Disposable {
   const disposables = new DisposableStore();
+  /** The number of guests in the last pass. `null` while an early pass is scheduled. */
+  let guestCount: number | null = null;
+  const countGuests = (): number =>
+    collector.readers.reduce((sum, { key }) => sum + (collector.records(key)?.guests.length ?? 0), 0);
   const save = async (key: string): Promise<void> => {
     const tracker = sources.getTracker(key);
     const records = collector.records(key);
@@ -35,6 +39,7 @@ export function saveBackupInventories({
   const poller = disposables.add(
     new Poller(clock, async () => {
       const keys = collector.readers.map(({ key }) => key);
+      guestCount = countGuests();
       sources.inventory.retain(keys);
       for (const key of keys)
         if (!disposables.isDisposed)
@@ -47,6 +52,14 @@ export function saveBackupInventories({
   // The first pass is early, because it also finds the backups that share hardware with their guests.
   const schedule = (): void => (collector.isPolling ? poller.start(intervalMs / 6) : poller.stop());
   disposables.add(collector.onDidChangePolling(schedule));
+  // Only a saved guest can be reported as lost.
+  disposables.add(
+    collector.onDidChange(() => {
+      if (guestCount === null || countGuests() <= guestCount) return;
+      guestCount = null;
+      schedule();
+    }),
+  );
   schedule();
   return disposables;
 }
