@@ -1,5 +1,7 @@
 import * as z from 'zod';
+import { parsePropertyString } from '../base/propertyString.ts';
 import type { ParsedGuestConfig } from './guestConfig.ts';
+import type { RawRow } from './values.ts';
 
 /** Tells guests apart that had the same VMID at different times or in different clusters. */
 
@@ -53,4 +55,10 @@ export function isSameIdentity(a: GuestIdentity, b: GuestIdentity): boolean {
 export function haveSameIds(a: GuestIdentity, b: GuestIdentity): boolean {
   const match = compareIdentities(a, b);
   return match === 'same' || (match === 'plausible' && a.macs.some((mac) => b.macs.includes(mac)));
+}
+
+/** Whether two configurations both have a `uid`, which Proxmox VE gives its guests since 9.2.33, and those differ. */
+export function haveOtherUids(a: RawRow, b: RawRow): boolean {
+  const [first, second] = [a, b].map(({ meta = '' }) => parsePropertyString(meta).pairs.get('uid'));
+  return first !== undefined && second !== undefined && first !== second;
 }

@@ -339,6 +339,19 @@ describe('restoring backups', () => {
         );
       });
 
+      it(`marks a backup of a ${type} guest with another uid`, async () => {
+        const saved = backedUp({ type });
+        const { backup } = volumeOf(saved.backup);
+        assert.ok(backup);
+        const withUid = (uid: string) =>
+          [saved.guest.config.get('meta'), `uid=${uid}`].filter(Boolean).join();
+        const config = `meta: ${withUid('AAAAAAAAAAAAAAAA')}\n${backup.config.replace(/^meta:.*\n/m, '')}`;
+        Object.assign(backup, { config });
+        saved.guest.config.set('meta', withUid('BBBBBBBBBBBBBBBB'));
+        const { body } = await request(targetOf(saved));
+        assert.equal(parseResponse(approvalRequestSchema, body).backup?.is_from_different_guest, true);
+      });
+
       it(`marks a backup of an earlier ${type} guest with the same VMID`, async () => {
         const saved = backedUp({ type });
         const [key, value] =

@@ -3,6 +3,7 @@ import { guestLabel } from '../../../../../contract/guestName.ts';
 import type { RequestBackup } from '../../../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../../../http/httpFailure.ts';
 import { redactedConfig } from '../../../../../pve/guestDetail.ts';
+import { haveOtherUids } from '../../../../../pve/guestIdentity.ts';
 import { verificationTimeOf } from '../../../../collect/backups/judgeBackups.ts';
 import { restoredGuest } from '../../../checks/consequences/restoredGuest.ts';
 import { firstBlocker } from '../../../checks/feasibility/findings.ts';
@@ -110,7 +111,8 @@ export const overwriteGuest: GuardedAction = {
       size_bytes: listEntry.size_bytes,
       verification: listEntry.verification,
       guest_name: config.values.name ?? config.values.hostname ?? null,
-      is_from_different_guest: judged?.verdict === 'otherGuest',
+      is_from_different_guest:
+        judged?.verdict === 'otherGuest' || haveOtherUids(config.values, live.snapshot.config),
       verdict: judged?.verdict ?? 'unknown',
       ...(verifiedAt != null && { verified_at: verifiedAt }),
       target_storage: targetStorageOf(inspectedBackup, storage),
@@ -143,10 +145,15 @@ export const overwriteGuest: GuardedAction = {
     const blocker = firstBlocker(findings);
     if (blocker !== null || backup === null) return blocker;
     const macs = await chooseOverwriteMacs(backup, vmid, config, probe);
-    checkedCalls.set(
-      live,
-      restoreCall(backup, { vmid, node, storage: target?.backup?.target_storage ?? null }, !macs.shouldKeep),
-    );
+    const storage = target?.backup?.target_storage ?? null;
+    const { path, params } = restoreCall(backup, { vmid, node, storage }, !macs.shouldKeep);
+    // Unless the approver was told that it is another guest's backup, Proxmox may refuse it.
+    const isMismatchApproved =
+      target?.backup?.is_from_different_guest === true && haveOtherUids(backup.config.values, config);
+    checkedCalls.set(live, {
+      path,
+      params: { ...params, ...(isMismatchApproved && { 'allow-identity-mismatch': 1 }) },
+    });
     return null;
   },
 
