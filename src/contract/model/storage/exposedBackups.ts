@@ -16,6 +16,7 @@ export const exposedBackupsSchema = z.object({
     .boolean()
     .optional()
     .describe('Set if they are of the guest that has the VMID here, and another host can prune them.'),
+  isUnlisted: z.boolean().optional().describe('Set if the API token may not list them. `count` is then 0.'),
   hasProtected: z.boolean().optional().describe('Set if the newest usable backup is protected.'),
   protectionError: z.string().optional().describe('Why Proxbox could not protect the newest usable backup.'),
 });

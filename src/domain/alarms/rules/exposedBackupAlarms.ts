@@ -53,7 +53,9 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
           ? []
           : [
               protect,
-              rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage })),
+              ...(rows.some(({ isUnlisted }) => isUnlisted)
+                ? []
+                : [rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))]),
               ...confirmGuestButtons({ source, entry }, confirmable),
             ],
     });
@@ -104,6 +106,7 @@ function aboutGuests(
 
 function nextStepFor(rows: readonly ExposedBackups[]): string {
   if (rows.some(({ isOwn }) => isOwn)) return messages.otherHostNextStep();
+  if (rows.some(({ isUnlisted }) => isUnlisted)) return messages.unlistedNextStep();
   return rows.every(({ unproven }) => unproven) ? messages.unprovenNextStep() : messages.nextStep();
 }
 
@@ -120,7 +123,10 @@ function explainOtherGuest(row: ExposedBackups): string[] {
       (isJobPruning ? messages.unprovenByJob : messages.unprovenByServer)({ job }),
     ];
   return [
-    (isLost ? messages.lost : messages.notDeleted)({ count, guest: guestLabel(row) }),
+    (row.isUnlisted ? messages.unlisted : isLost ? messages.lost : messages.notDeleted)({
+      count,
+      guest: guestLabel(row),
+    }),
     (isJobPruning ? messages.byJob : messages.byServer)({ job }),
   ];
 }

@@ -13,6 +13,9 @@ export const exposedBackupMessages = defineMessages('exposedBackups', {
   unprovenByJob: 'The retention of the job {job} will remove the old backups either way.',
   unprovenByServer:
     'The job {job} backs it up, so a prune job of the backup server would remove the old backups.',
+  unlisted: '{guest} is lost. Its backups could not be checked, because the API token may not list them.',
+  unlistedNextStep:
+    'Protect its backups in Proxmox before the job runs. This alarm ends once you recover the guest, mark it as not needed, or give the token VM.Backup and Datastore.AllocateSpace.',
   otherHost:
     'Another host backs up a guest with the VMID of {guest} to the same place, so its retention can remove the backups of {guest}.',
   otherHostNextStep: 'Give each host its own directory or namespace. Until then, protect the newest backups.',

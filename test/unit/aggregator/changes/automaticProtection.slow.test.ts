@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { HttpFailure } from '../../../../src/http/httpFailure.ts';
 import { local, localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
@@ -43,7 +44,7 @@ describe('the protection of backups without a click', () => {
     async function reuseVmid(end: 'lose' | 'destroy' = 'lose'): Promise<[string, string]> {
       await admin.create('lxc', 300, 'wiki');
       const backups: [string, string] = [await backUp(), await backUp()];
-      await site.run(minuteMs);
+      await site.run(3 * minuteMs);
       await admin[end](300);
       await site.run(2 * minuteMs);
       await admin.create('lxc', 300, 'test');
@@ -100,6 +101,25 @@ describe('the protection of backups without a click', () => {
         await reuseVmid(end);
         await settle();
         assert.deepEqual([protectedVolumes(), announcements()], [[], []]);
+      });
+
+    for (const [end, isRaised] of [
+      ['lose', true],
+      ['destroy', false],
+    ] as const)
+      it(`is replaced by ${isRaised ? 'an' : 'no'} alarm after "${end}" if the token cannot preview a retention`, async () => {
+        setJob();
+        site.setPermissions([
+          { path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'Pool.Audit'] },
+        ]);
+        site.responseEdits.set('prunePreview', () => {
+          throw new HttpFailure('forbidden', 'pve', 'Permission check failed', { httpStatus: 403 });
+        });
+        await site.start();
+        await site.run(minuteMs);
+        await reuseVmid(end);
+        await settle();
+        assert.equal(alarm()?.summary.includes('wiki') ?? false, isRaised);
       });
 
     it('raises a critical alarm while it fails, and tries again', async () => {

@@ -1,6 +1,7 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { redactText } from '../../../../base/redact.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
+import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { Exposure, Ownership } from '../../../collect/backups/ownership.ts';
 import { canBeConfirmed } from '../../../collect/vmids/userProofs.ts';
@@ -47,7 +48,15 @@ export async function readExposure(
   const result: Exposures = { exposed: [], newest: [] };
   for (const place of places) {
     const { node, storage } = place;
-    const found = await listEndangered({ probe, owners, known, untilSeconds }, guest, { node, storage });
+    const search = { probe, owners, known, untilSeconds };
+    const found = await listEndangered(search, guest, { node, storage }).catch((error: unknown) => {
+      if (error instanceof HttpFailure && error.httpStatus === 403) return null;
+      throw error;
+    });
+    if (found === null) {
+      result.exposed.push(...(await inferExposure(owners, guest, place)));
+      continue;
+    }
     const wasExposed = known.exposed.some((row) => row.vmid === vmid && row.storage === storage);
     if (found.hasDoubt && unprotected(found.others).length === 0 && wasExposed) return null;
     const { exposed, newest } = await describePlace(probe, await owners.readTasks(), guest, place, found);
@@ -55,6 +64,28 @@ export async function readExposure(
     result.newest.push(...newest);
   }
   return result;
+}
+
+/** Since 9.3, a token that may only watch gets no list of backups. A lost guest that had the VMID may have some. */
+async function inferExposure(
+  owners: BackupOwners,
+  { vmid, kind }: JobGuest,
+  { storage, pruning }: Place,
+): Promise<Exposure[]> {
+  if (pruning === null) return [];
+  return (await owners.registry())
+    .lostWith(vmid, 0)
+    .filter((lost) => lost.kind === kind && !lost.isDismissed && !lost.isReplaced)
+    .map(({ name }) => ({
+      ...pruning,
+      vmid,
+      kind,
+      storage,
+      name: name && redactText(name),
+      count: 0,
+      isLost: true,
+      isUnlisted: true,
+    }));
 }
 
 async function findPlaces(
