@@ -39,6 +39,7 @@ export class WatchedCluster extends SimulatedCluster {
   #notifier: NotificationService | null = null;
   readonly #pollIntervalMs: number;
   readonly #reader: PveClusterReader;
+  readonly #filtered = new WeakMap<readonly FleetAlarm[], readonly FleetAlarm[]>();
 
   constructor(options: WatchedClusterOptions = {}) {
     super(options);
@@ -77,7 +78,7 @@ export class WatchedCluster extends SimulatedCluster {
   async startNotifying(listNotices = async (): Promise<readonly Notice[]> => []): Promise<void> {
     const { clock, logger } = this;
     this.#notifier = new NotificationService({
-      alarms: this.engine,
+      alarms: { ...this.engine.withAdvisories, all: () => this.#withoutAdvisories() },
       polling: createFleetPolling(this.collector, this.engine, clock, () => this.#pollIntervalMs),
       store: transientOutboxStore,
       listNotices,
@@ -115,7 +116,15 @@ export class WatchedCluster extends SimulatedCluster {
 
   /** Returns the current alarms, or those of one kind. */
   alarms(kind?: string): FleetAlarm[] {
-    return this.engine.all().filter((alarm) => (kind ?? alarm.kind) === alarm.kind);
+    return this.#withoutAdvisories().filter((alarm) => (kind ?? alarm.kind) === alarm.kind);
+  }
+
+  /** These clusters have no backups and little spare capacity. The scenarios on a `Site` cover the advisories. */
+  #withoutAdvisories(): readonly FleetAlarm[] {
+    const all = this.engine.all();
+    const alarms = this.#filtered.get(all) ?? all.filter(({ advisory }) => advisory === undefined);
+    this.#filtered.set(all, alarms);
+    return alarms;
   }
 
   /** Sends a write, through the aggregator or as an operator who uses Proxmox directly. */

@@ -55,7 +55,7 @@ export function saveBackupInventories({
   // Only a saved guest can be reported as lost.
   disposables.add(
     collector.onDidChange(() => {
-      if (guestCount === null || countGuests() <= guestCount) return;
+      if (guestCount === null || countGuests() === guestCount) return;
       guestCount = null;
       schedule();
     }),

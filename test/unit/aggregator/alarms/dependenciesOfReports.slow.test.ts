@@ -72,7 +72,9 @@ describe('a directory storage on the system disk', function () {
   this.timeout(60_000);
 
   const alarmsOf = async (name: string, vary?: Variation) =>
-    (await playFieldReport(name, undefined, folder, vary)).alarms;
+    (await playFieldReport(name, undefined, folder, vary)).alarms.filter(
+      ({ advisory }) => advisory === undefined,
+    );
   const offersBackup = ({ remedies = [] }: FleetAlarm): boolean =>
     remedies.some(({ verb }) => verb === 'backup');
 

@@ -70,6 +70,7 @@ describe('freeing the backups of a deleted VMID', () => {
       await admin.destroy(301);
       assert.equal(await verdictOn(), 'guest_not_deleted');
       await admin.destroy(302);
+      await saveGuests();
       assert.equal(await verdictOn(), 'offered');
     });
 
@@ -156,6 +157,7 @@ describe('freeing the backups of a deleted VMID', () => {
     await admin.clone(310, 312);
     await admin.backUp(300);
     await admin.destroy(300);
+    await saveGuests();
     assert.deepEqual([await verdictOn(), await verdictOn(newer)], ['earlier_guest', 'offered']);
   });
 

@@ -26,10 +26,10 @@ describe('an advisory', () => {
   });
 
   for (const type of ['ntfy', 'webhook'] as const)
-    it(`has no effect on a ${type} channel that has not opted in`, async () => {
+    it(`that is informational has no effect on a ${type} channel that has not opted in`, async () => {
       await trial.start({ type, minSeverity: 'info' });
       const lost = nodeAlarm('pve3');
-      const listed = advisory(['a'], { kind: 'nodeRemoved', explains: [lost.id] });
+      const listed = advisory(['a'], { kind: 'nodeRemoved', severity: 'info', explains: [lost.id] });
       await trial.show(dueSeconds, listed, lost);
       await trial.show(dueSeconds, listed);
       assert.deepEqual(trial.channel.lines, ['started nodeLost pve3', 'resolved nodeLost pve3']);
@@ -37,7 +37,7 @@ describe('an advisory', () => {
     });
 
   it('is sent once, despite a new text, an ended silence and a restart', async () => {
-    await trial.start({ advisories: true });
+    await trial.start();
     await trial.show(dueSeconds, advisory(['a']));
     await trial.show(
       dueSeconds,
@@ -98,10 +98,10 @@ describe('an advisory', () => {
     assert.deepEqual(changes().slice(3), ['resolved']);
   });
 
-  it('is closed at a pager that opts out', async () => {
-    await trial.start({ advisories: true, type: 'pagerduty' });
-    await trial.show(dueSeconds, advisory(['a']));
-    await trial.start({ type: 'pagerduty' });
+  it('that is informational is closed at a pager that opts out', async () => {
+    await trial.start({ advisories: true, minSeverity: 'info', type: 'pagerduty' });
+    await trial.show(dueSeconds, advisory(['a'], { severity: 'info' }));
+    await trial.start({ minSeverity: 'info', type: 'pagerduty' });
     await trial.clock.advance(60_000);
     assert.partialDeepStrictEqual(trial.channel.messages[1]?.events[0], {
       change: 'resolved',

@@ -20,7 +20,11 @@ describe('the delivery status of an alarm', () => {
   for (const [reason, settings, fields] of [
     ['cluster', { clusters: ['lab'] }, {}],
     ['severity', { minSeverity: 'critical' }, { severity: 'warning' }],
-    ['advisory', {}, { kind: 'noBackup', advisory: { subjects: [] as string[] } }],
+    [
+      'advisory',
+      { minSeverity: 'info' },
+      { kind: 'rebootPending', severity: 'info', advisory: { subjects: [] as string[] } },
+    ],
     ['acknowledged', {}, { acknowledgement }],
     ['silenced', {}, { acknowledgement: { ...acknowledgement, silenceId: 's' } }],
     ['unreachable', { notifyWhenUnreachable: false }, { kind: 'heartbeatFailing', cluster: null }],
