@@ -59,6 +59,6 @@ export function haveSameIds(a: GuestIdentity, b: GuestIdentity): boolean {
 
 /** Whether two configurations both have a `uid`, which Proxmox VE gives its guests since 9.2.33, and those differ. */
 export function haveOtherUids(a: RawRow, b: RawRow): boolean {
-  const [first, second] = [a, b].map(({ meta = '' }) => parsePropertyString(meta).pairs.get('uid'));
+  const [first, second] = [a, b].map(({ meta }) => parsePropertyString(String(meta ?? '')).pairs.get('uid'));
   return first !== undefined && second !== undefined && first !== second;
 }
