@@ -1,4 +1,5 @@
 import { AlarmEngine } from '../../../src/aggregator/alarms/engine/alarmEngine.ts';
+import type { AlarmFeed } from '../../../src/aggregator/alarms/engine/alarmFeed.ts';
 import { createFleetPolling } from '../../../src/aggregator/alarms/notifications/fleetPolling.ts';
 import type { Notice } from '../../../src/aggregator/alarms/notifications/noticeKinds.ts';
 import { NotificationService } from '../../../src/aggregator/alarms/notifications/notificationService.ts';
@@ -78,7 +79,7 @@ export class WatchedCluster extends SimulatedCluster {
   async startNotifying(listNotices = async (): Promise<readonly Notice[]> => []): Promise<void> {
     const { clock, logger } = this;
     this.#notifier = new NotificationService({
-      alarms: { ...this.engine.withAdvisories, all: () => this.#withoutAdvisories() },
+      alarms: this.feed,
       polling: createFleetPolling(this.collector, this.engine, clock, () => this.#pollIntervalMs),
       store: transientOutboxStore,
       listNotices,
@@ -107,6 +108,11 @@ export class WatchedCluster extends SimulatedCluster {
       api: endpoints.changeClient,
       deleteClient: endpoints,
     };
+  }
+
+  /** The alarms for a channel. */
+  get feed(): AlarmFeed {
+    return { ...this.engine.withAdvisories, all: () => this.#withoutAdvisories() };
   }
 
   /** The id of the cluster in the engine's model. */

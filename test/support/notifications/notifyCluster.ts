@@ -6,12 +6,12 @@ import { channelConfig, RecordingChannel } from './recordingChannel.ts';
 
 /** Sends the alarms of a simulated cluster through one channel and returns that channel. */
 export async function notifyCluster(
-  { engine, collector, clock, logger }: WatchedCluster,
+  { engine, feed, collector, clock, logger }: WatchedCluster,
   settings: { readonly notifyWhenUnreachable?: boolean } = {},
 ): Promise<RecordingChannel> {
   const channel = new RecordingChannel(clock);
   await new NotificationService({
-    alarms: engine,
+    alarms: feed,
     polling: createFleetPolling(collector, engine, clock, () => 5_000),
     store: transientOutboxStore,
     listNotices: async () => [],

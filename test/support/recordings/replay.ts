@@ -23,7 +23,7 @@ export interface ReplayResult {
   readonly fleet: FleetSnapshot;
   /** What a channel for every severity has received. */
   readonly sent: readonly IncidentEvent[];
-  /** The requested paths that the recording lacks. */
+  /** The requested paths that the recording lacks, except the storages' histories, which none has. */
   readonly missingPaths: readonly string[];
 }
 
@@ -81,7 +81,7 @@ export async function replay(
       alarms: aggregator.alarms.all(),
       fleet: aggregator.collector.snapshot(),
       sent: [...sent],
-      missingPaths: [...cluster.missingPaths],
+      missingPaths: [...cluster.missingPaths].filter((path) => !path.includes('/rrddata')),
     };
   } finally {
     await Promise.all([aggregator.dispose(), clock.advance(60_000)]);

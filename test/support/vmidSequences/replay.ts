@@ -28,7 +28,7 @@ export interface ReplayResult {
   /** How many backups of deleted guests there are, and how many of them can be deleted. */
   readonly deletedCount: number;
   readonly freeableCount: number;
-  /** Whether a job would prune the backups of a guest that was not deleted, and whether an alarm says so. */
+  /** Whether a job would prune the backups of a guest that was not deleted, and whether an alarm or the notice of their protection says so. */
   readonly isExposed: boolean;
   readonly hasAlarm: boolean;
 }
@@ -213,6 +213,8 @@ async function ask(site: Site, deleted: ReadonlySet<string>): Promise<ReplayResu
     isExposed:
       holder !== undefined &&
       backups.some((volume) => dataOf(volume) !== holder && !isDeleted(volume) && !hasOwnElsewhere(volume)),
-    hasAlarm: alarms.some(({ kind }) => kind === 'backupsExposed'),
+    hasAlarm:
+      alarms.some(({ kind }) => kind === 'backupsExposed') ||
+      site.sent.some(({ incident }) => incident.alarm.kind === 'backupsProtected'),
   };
 }

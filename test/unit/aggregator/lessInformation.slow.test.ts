@@ -41,7 +41,9 @@ describe('less information from Proxmox', function () {
     const { node } = subjectsOf(cluster);
     const readKinds = async () => {
       await cluster.run(minuteMs);
-      return (await cluster.engine.read()).flatMap(({ kind, severity }) => (severity === 'info' ? [] : kind));
+      return (await cluster.engine.read()).flatMap(({ kind, severity, advisory }) =>
+        severity === 'info' || advisory ? [] : kind,
+      );
     };
     try {
       node.diskFaults = { systemDiskRatio: 0.97 };

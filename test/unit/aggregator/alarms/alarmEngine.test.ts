@@ -129,7 +129,7 @@ describe('alarm engine', () => {
 
     east.forcedError = failure('connectionRefused');
     await clock.advance(40_000);
-    assert.deepEqual(kindsOf(aggregator.engine.all(), 'east'), ['unreachable']);
+    assert.deepEqual(kindsOf(aggregator.engine.all(), 'east'), ['unreachable', 'failureTolerance']);
     assert.equal(aggregator.engine.canConfirmEnd(halted), false);
 
     east.forcedError = null;

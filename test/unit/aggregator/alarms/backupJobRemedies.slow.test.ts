@@ -148,14 +148,17 @@ describe('the remedies for guests without a backup job', () => {
     );
   });
 
-  it('are an empty list if no storage qualifies for a second job', async () => {
+  it('are only the mark if no storage qualifies for a second job', async () => {
     await site.dispose();
     site = new Site({ nodes: 1, guests: 1, storage: 'local-zfs', spec: { storages: [local, localZfs] } });
     site.actualState.backupJobs = [{ id: 'own', storage: 'local', nextRunMs: site.clock.now() }];
     await watchSite(site);
     await site.run(600_000);
     const { items } = await site.request<Attention>('GET', '/fleet/attention');
-    assert.deepEqual(items.find(({ kind }) => kind === 'backupOnSameHardware')?.remedies, []);
+    assert.deepEqual(
+      items.find(({ kind }) => kind === 'backupOnSameHardware')?.remedies?.map(({ command }) => command),
+      ['proxbox mark-intended --cluster sim backupOnSameHardware 100'],
+    );
   });
 
   const directory = { plugintype: 'dir', shared: 0 };

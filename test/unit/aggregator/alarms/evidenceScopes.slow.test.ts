@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { advisoryFixMessages } from '../../../../src/domain/alarms/advisories/advisoryMessages.ts';
+import {
+  advisoryFixMessages,
+  intendedMessages,
+} from '../../../../src/domain/alarms/advisories/advisoryMessages.ts';
 import { evidenceMessages } from '../../../../src/domain/alarms/evidence/evidenceMessages.ts';
 import { evidenceLines } from '../../../../src/domain/alarms/evidence/evidenceText.ts';
 import { recoveryMessages } from '../../../../src/domain/alarms/rules/recoveryMessages.ts';
@@ -171,7 +174,7 @@ describe('the evidence and the first fix of each kind of alarm', function () {
     await stage('guestStopped', scenarioOf('backupOnSameHardware').fault);
     assert.deepEqual(
       [fixesOf('backupOnSameHardware'), alarmOf('backupOnSameHardware').nextStep],
-      [[], advisoryFixMessages.addBackupStorage()],
+      [[intendedMessages.backupOnSameHardware()], advisoryFixMessages.addBackupStorage()],
     );
   });
 

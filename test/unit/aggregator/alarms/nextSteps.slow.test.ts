@@ -69,7 +69,7 @@ describe('the next step of an alarm', () => {
     await site.operatorApi.write('POST', '/nodes/sim-n01/vzdump', { vmid: 101, storage: 'pbs' });
     await site.run(4 * minuteMs);
     assert.deepEqual(
-      site.aggregator.alarms.all().map(({ nextStep }) => nextStep),
+      site.aggregator.alarms.all().flatMap(({ advisory, nextStep }) => (advisory ? [] : nextStep)),
       [backup.hookNextStep()],
     );
   });

@@ -14,7 +14,7 @@ async function approvesAlone(actor: IntentActor, inNetBox: NetBoxDeletionRequest
   const { service, cluster, store } = harness;
   const netbox = new NetBoxDeletions({
     intent: service,
-    resolve: async () => ({ cluster, request: inNetBox }),
+    resolve: async () => ({ cluster, request: inNetBox, isNetBoxConfigured: true }),
   });
   // Only the approval matters, so the guest need not be destroyed.
   service.executor.execute = () => Promise.reject(new ChangeRejectedError(409, 'not_executed', ''));
