@@ -111,7 +111,9 @@ describe('the alarms of an aggregator', () => {
         () => readAlarms(service),
         (served) =>
           isDeepStrictEqual(
-            served.map(({ severity, summary }) => `${severity} ${summary}`).sort(),
+            served
+              .flatMap(({ advisory, severity, summary }) => (advisory ? [] : `${severity} ${summary}`))
+              .sort(),
             raised()
               .map((alarm) => `${severityOf(alarm)} ${staticHeadline(alarm)}`)
               .sort(),

@@ -111,8 +111,6 @@ describe('setting up an aggregator', () => {
         'me@example.net',
         'ops@example.net',
         'y',
-        'maybe',
-        '',
         'http://proxbox.example.net',
         `proxbox.example.net:${port}`,
       ];
@@ -120,7 +118,6 @@ describe('setting up an aggregator', () => {
       await captureOutput(() => initialize({ config: file, discover: false, input: true }, prompter));
       assert.partialDeepStrictEqual(loadConfig(file).notifications.channels, [
         {
-          advisories: true,
           target: { port: 2525, login: { username: 'me', password: 'p#ss' }, to: ['ops@example.net'] },
         },
       ]);

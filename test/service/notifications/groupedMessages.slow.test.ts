@@ -86,23 +86,18 @@ describe('the messages of a phone about two simulated clusters', function () {
       assert.deepEqual(site.sent[1]?.restartedNodes, site.nodes);
     });
 
-  it('include the advisories of both in one message once the channel opts in, and only once', async () => {
+  it('include the advisories of both in one message and only once', async () => {
     site = new Site({ nodes: 1, guests: 2 });
     site.addSpare({ nodes: 1, guests: 2 });
     for (const { actualState } of [site, site.spare]) actualState.backupJobs = [];
-    const channel = { ...phone, minSeverity: 'info' } as const;
-    site.config.notifications = { channels: [channel] };
+    site.config.notifications = { channels: [phone] };
     await site.start();
-    await site.run(12 * 60_000);
-    assert.ok(site.sent.every(({ incident }) => incident.alarm.advisory === undefined));
-    const countBefore = site.messageCount;
-    await site.configure({ notifications: { channels: [{ ...channel, advisories: true }] } });
     await site.run(13 * 60_000);
     await site.start();
     await site.run(13 * 60_000);
     const advisories = site.sent.map(({ incident }) => incident.alarm).filter(({ advisory }) => advisory);
     assert.deepEqual(new Set(advisories.map(({ cluster }) => cluster)), new Set(['sim', 'spare']));
-    assert.equal(site.messageCount - countBefore, 1);
+    assert.equal(site.messageCount, 1);
     assert.equal((await explain(advisories[0]?.id ?? '')).channels[0]?.status, 'sent');
   });
 
