@@ -4,6 +4,7 @@ import type { PageAction } from '../../contract/pages/pageElements.ts';
 import type { ClusterEntry } from '../model/fleetRecordLookup.ts';
 import type { AdvisoryFields } from './advisories/advisory.ts';
 import { type Alarm, severityOf } from './alarm.ts';
+import { alarmKind } from './alarmKinds.ts';
 import { staticHeadline } from './alarmText.ts';
 import { vmidOf } from './guestNames.ts';
 import { remediesFieldOf } from './remedies.ts';
@@ -47,7 +48,10 @@ export function toFleetAlarm(
     ...(alarm.advisory && {
       advisory: { subjects: [...alarm.advisory.subjects], ...(isImplied && { isImplied }) },
     }),
-    sinceMs: Math.min(alarm.sinceMs ?? firstSeenMs, firstSeenMs),
+    sinceMs: Math.min(
+      alarm.sinceMs ?? firstSeenMs,
+      alarmKind(alarm.kind).startsWithEachLoss ? Number.POSITIVE_INFINITY : firstSeenMs,
+    ),
     acknowledgement: acknowledged && toWireAcknowledgement(acknowledged, firstSeenMs),
   };
 }

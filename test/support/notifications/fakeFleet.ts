@@ -123,6 +123,7 @@ export class FakeFleet {
         hasLeftBackupTarget: () => false,
         lostGuestsOf: () => [],
         hasDismissedGuest: () => false,
+        whyUnchecked: () => undefined,
         hasBootedSince: () => false,
         isOnlyIsolated: ({ id, kind, subject }) =>
           kind === 'nodeLost' &&

@@ -1,5 +1,6 @@
 import type { AlarmEvidence } from '../../../contract/model/alarms/alarmEvidence.ts';
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
+import type { IncidentEvent } from '../../store/records/incident.ts';
 import type { FindCounterparts } from './relatedAlarms.ts';
 
 /** A channel's view of the current alarms, and of the polling state needed to confirm that an alarm has ended. */
@@ -22,6 +23,8 @@ export interface AlarmView {
   lostGuestsOf(alarm: FleetAlarm): FleetAlarm['guests'] | null;
   /** Whether an ended alarm about lost guests has one that was marked as not needed. */
   hasDismissedGuest(alarm: FleetAlarm): boolean;
+  /** Returns why the subject of an ended alarm is no longer checked, if that is so. */
+  whyUnchecked(alarm: FleetAlarm): IncidentEvent['uncheckedBecause'];
   /** Whether a cluster has at least `minNodes` nodes, and none is known to have been up since before a time. */
   hasBootedSince(cluster: string, epochMs: number, minNodes: number): boolean;
   /** Whether a restart without a shutdown was detected since a time, for the node with this display name. */

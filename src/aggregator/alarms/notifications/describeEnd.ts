@@ -16,24 +16,28 @@ export function describeEnd(
   const harm = findHarm(event, active, view);
   if (harm !== undefined) return { ...event, harm };
   if (view.hasDismissedGuest(alarm)) return { ...event, isUnmonitored: true, wasDismissed: true };
+  const uncheckedBecause = view.whyUnchecked(alarm);
+  if (uncheckedBecause !== undefined) return { ...event, isUnmonitored: true, uncheckedBecause };
   if (hasLeftItsJob(alarm, active)) return { ...event, isUnmonitored: true, hasNoJob: true };
   return view.hasLeftBackupTarget(alarm) ? { ...event, isUnmonitored: true, hasLeftTarget: true } : event;
 }
 
 function findHarm(
-  { incident: { alarm, startedAtMs, wasIsolated }, restartedNodes }: IncidentEvent,
+  { incident: { alarm, startedAtMs, wasIsolated, hasStopped }, restartedNodes }: IncidentEvent,
   active: readonly FleetAlarm[],
   view: AlarmView,
 ): string | undefined {
   const lost = view.lostGuestsOf(alarm) ?? [];
   if (lost.length > 0) return messages.guestsVanished({ guests: guestList({ guests: lost }, 3) });
+  if (hasStopped) return messages.stoppedWithoutDisk({ guests: guestList(alarm, 3) });
   const { harms = [] } = propertiesOf(alarm.kind);
   const vmids = new Set(alarm.guests.map(({ vmid }) => vmid));
   const reported = active.find(
-    ({ kind, cluster, sinceMs, guests, subject }) =>
+    ({ kind, cluster, sinceMs, guests, subject, advisory }) =>
       harms.includes(kind) &&
       cluster === alarm.cluster &&
-      sinceMs >= startedAtMs &&
+      // One advisory names all guests of its kind, so it can be older than the harm.
+      (sinceMs >= startedAtMs || advisory !== undefined) &&
       (vmids.size === 0 ? subject === alarm.subject : guests.some(({ vmid }) => vmids.has(vmid))),
   );
   if (reported !== undefined) return reported.summary;

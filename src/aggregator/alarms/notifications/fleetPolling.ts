@@ -7,6 +7,7 @@ import { nameText } from '../../../domain/text/labels.ts';
 import type { MutableFleetCollector } from '../../collect/fleetCollector.ts';
 import type { AlarmEngine } from '../engine/alarmEngine.ts';
 import type { FleetPolling } from './notificationService.ts';
+import { whyUnchecked } from './whyUnchecked.ts';
 
 /** Reports the state of cluster polling to the notification service. */
 
@@ -43,6 +44,10 @@ export function createFleetPolling(
     hasDismissedGuest({ kind, cluster, guests }) {
       const dismissed = collector.records(cluster ?? '')?.clusters[0]?.checks?.dismissedGuests ?? [];
       return kind === 'guestsLost' && guests.some(({ vmid }) => dismissed.includes(vmid));
+    },
+    whyUnchecked(alarm) {
+      const reader = collector.backups(alarm.cluster ?? '')?.reader;
+      return reader && whyUnchecked(alarm, reader);
     },
     hasBootedSince(key, epochMs, minNodes) {
       const nodes = collector.records(key)?.nodes ?? [];

@@ -19,6 +19,7 @@ import type { ChannelLedger } from './channelLedger.ts';
 import { ColdStarts } from './coldStarts.ts';
 import { describeEnd } from './describeEnd.ts';
 import { HostFlaps, isBriefIsolation, isFlappingWarning, isRelapse, maxHostFlapMs } from './flapDetection.ts';
+import { hasLostLastCopy, isFurtherLoss } from './furtherLosses.ts';
 import { announcesEnd, isInterimStep, isSingleEvent, reportsLostData } from './noticeKinds.ts';
 import {
   escalatesOnNewGuests,
@@ -266,7 +267,9 @@ export class IncidentTracker {
         return this.#rateLimit.isLimited(event.incident.key) ? { ...event, isRateLimited: true } : event;
       });
     const advisories = watched.filter(({ advisory }) => advisory !== undefined);
-    return [...alarmEvents, ...this.#advisories.evaluate(advisories, filter, holds)];
+    const describeAdvisory = (event: IncidentEvent): IncidentEvent =>
+      event.change === 'resolved' && !event.isUnmonitored ? describeEnd(event, watched, this.#view) : event;
+    return [...alarmEvents, ...this.#advisories.evaluate(advisories, filter, holds).map(describeAdvisory)];
   }
 
   /** Returns why the last evaluation queued no message about an alarm. It has no reason if nothing was left to send. */
@@ -341,7 +344,7 @@ export class IncidentTracker {
     }
     if (!notifyWhenUnreachable && this.#view.mayBeOffNetwork(alarm)) return { reason: 'unreachable' };
     if (incident === undefined) return 'started';
-    if (isRelapse(alarm, incident)) return 'worsened';
+    if (isRelapse(alarm, incident) || isFurtherLoss(alarm, incident.alarm)) return 'worsened';
     const { severity, vmids } = this.#baselineOf(incident, alarm);
     // A message that an isolated node's guests are still running must not be the last one if they stop.
     const tracksGuests =
@@ -432,6 +435,8 @@ export class IncidentTracker {
     const incident: Incident = {
       ...toIncident(alarm, previous),
       ...(wasIsolated && { wasIsolated }),
+      ...(previous &&
+        (previous.hasStopped || hasLostLastCopy(alarm, previous.alarm)) && { hasStopped: true }),
       announcedAtMs: this.#clock.now(),
       ...(previous?.sentAtMs !== undefined && { sentAtMs: previous.sentAtMs }),
       isUnconfirmed: true,

@@ -37,6 +37,7 @@ export interface FleetPolling
       | 'hasRestartedSince'
       | 'lostGuestsOf'
       | 'hasDismissedGuest'
+      | 'whyUnchecked'
       | 'isOnlyIsolated'
       | 'hasLeftBackupTarget'
       | 'pollIntervalMs'
@@ -114,6 +115,7 @@ export class NotificationService {
       isOnlyIsolated: (alarm) => polling.isOnlyIsolated(alarm),
       lostGuestsOf: (alarm) => polling.lostGuestsOf(alarm),
       hasDismissedGuest: (alarm) => polling.hasDismissedGuest(alarm),
+      whyUnchecked: (alarm) => polling.whyUnchecked(alarm),
       hasLeftBackupTarget: (alarm) => polling.hasLeftBackupTarget(alarm),
       evidenceOf: (alarm) => options.alarms.evidenceOf?.(alarm),
       hasBootedSince: (key, epochMs, minNodes) => polling.hasBootedSince(key, epochMs, minNodes),

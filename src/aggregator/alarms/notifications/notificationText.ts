@@ -138,6 +138,12 @@ function detailLines(event: IncidentEvent): string[] {
   return [...(event.isEvidenceOnly ? [] : changeLines(event)), ...(event.evidence ?? [])];
 }
 
+const uncheckedNotes = {
+  intended: messages.intendedNote,
+  stopped: messages.guestStoppedNote,
+  removed: messages.storageRemovedNote,
+};
+
 function changeLines({
   change,
   atMs,
@@ -145,6 +151,7 @@ function changeLines({
   hasNoJob,
   hasLeftTarget,
   wasDismissed,
+  uncheckedBecause,
   harm,
   restartedNodes,
   isRateLimited,
@@ -153,6 +160,7 @@ function changeLines({
   const { alarm, startedAtMs } = incident;
   if (harm !== undefined) return [messages.harmNote({ alarm: alarm.summary })];
   if (wasDismissed) return [messages.dismissedNote()];
+  if (uncheckedBecause !== undefined) return [uncheckedNotes[uncheckedBecause]()];
   if (hasLeftTarget) return [messages.leftTargetNote()];
   if (isUnmonitored) return [hasNoJob ? messages.noJobNote() : messages.unmonitoredNote()];
   if (change === 'resolved' && reportsLostData(alarm))
@@ -171,6 +179,7 @@ function changeLines({
     ];
   return [
     change === 'reminder' ? messages.reminderNote() : '',
+    incident.hasStopped ? messages.stoppedNote() : '',
     alarm.explanation,
     isRateLimited ? messages.rateLimited({ minutes: limitedIntervalMs / 60_000 }) : '',
     incident.isFlapping

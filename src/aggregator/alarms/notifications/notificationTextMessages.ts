@@ -45,6 +45,12 @@ export const notificationTextMessages = defineMessages('notificationText', {
   leftTargetNote:
     'The problem was not fixed. At least one of its guests is not backed up by that job or to that storage anymore.',
   guestsVanished: '{guests} vanished without being deleted',
+  stoppedWithoutDisk: '{guests} stopped while a disk was missing',
+  stoppedNote: 'A guest has stopped. If it held the last copy of the missing disk, that data is lost.',
+  intendedNote: 'The problem was not fixed. It was marked as intended.',
+  guestStoppedNote:
+    'A guest was stopped and does not start at boot, so it is no longer checked. It may still be unable to start.',
+  storageRemovedNote: 'The storage was removed or disabled. Guests and backup jobs that use it will fail.',
   nodeReset: '{node} was reset, which stopped its guests, and has rejoined',
   harmNote: 'The alarm "{alarm}" has ended, but the problem was not repaired in time.',
   dismissedNote: 'At least one of the guests was not recovered. It was marked as not needed.',

@@ -31,6 +31,8 @@ export const incidentSchema = z.object({
   isFlapping: z.boolean().optional(),
   /** Set if its last message was about a node that had left its cluster, but still ran. */
   wasIsolated: z.boolean().optional(),
+  /** Set if a guest has stopped while the alarm said that it must not. */
+  hasStopped: z.boolean().optional(),
   /** What the channel knows about an advisory. The record outlasts the advisory, which may return. */
   advisory: z
     .object({
@@ -70,6 +72,8 @@ export const incidentEventSchema = z.object({
   hasLeftTarget: z.boolean().optional(),
   /** Set instead of either if a lost guest was marked as not needed. */
   wasDismissed: z.boolean().optional(),
+  /** Set instead of those if the advisory was marked as intended, its guest was stopped, or its storage was removed. */
+  uncheckedBecause: z.enum(['intended', 'stopped', 'removed']).optional(),
   /** For an alarm that has ended without a repair: the summary of the harm that has happened. */
   harm: z.string().optional(),
   /** The lines of the alarm's evidence, if the channel has opted in. */

@@ -36,6 +36,7 @@ const backupResults: AlarmInputs = {
       return guest === undefined || recordedHealth(guest) !== 'unknown';
     }),
 };
+const noBackupLeft = ['noBackup', 'backupMissing'];
 const aboutBackups = { area: 'backups', scope: 'guests', inputs: backupResults } as const;
 
 export const advisoryKinds = {
@@ -83,6 +84,7 @@ export const advisoryKinds = {
     ...warning,
     ...aboutBackups,
     name: 'Backups on the same hardware',
+    harms: noBackupLeft,
     shortLabel: 'Same hardware',
     description: 'All backups of a guest are on the same pool or server as the guest.',
     remedy: remedy.operation('Add a backup job that writes to other hardware.'),
@@ -116,6 +118,7 @@ export const advisoryKinds = {
     ...warning,
     ...aboutBackups,
     name: 'Backup copy stopped',
+    harms: noBackupLeft,
     shortLabel: 'Copy stopped',
     description: 'A copy of the backups is no longer updated, because its job was disabled or removed.',
     remedy: remedy.operation(
@@ -127,6 +130,7 @@ export const advisoryKinds = {
     ...warning,
     ...aboutBackups,
     name: 'Backups at risk',
+    harms: noBackupLeft,
     description:
       'A guest has a usable backup, but it is in no backup job, or one of its jobs or copies has a problem that no other alarm reports.',
     remedy: remedy.operation('Add the guests to a backup job. The Backups page explains any other cause.'),
@@ -165,6 +169,7 @@ export const advisoryKinds = {
     ...info,
     ...aboutBackups,
     name: 'Backup location unknown',
+    harms: noBackupLeft,
     shortLabel: 'Location unknown',
     description: 'The backups of a guest may be on the same pool or server as the guest.',
     remedy: remedy.operation(
@@ -176,6 +181,7 @@ export const advisoryKinds = {
     ...warning,
     ...aboutBackups,
     name: 'Disk not backed up',
+    harms: noBackupLeft,
     description: 'A guest has a disk that no backup contains yet.',
     remedy: remedy.operation('Back up the guests.'),
     order: 810,
@@ -184,6 +190,7 @@ export const advisoryKinds = {
     ...info,
     ...aboutBackups,
     name: 'Disk excluded',
+    harms: noBackupLeft,
     description: 'A guest has a disk that its backups omit.',
     remedy: remedy.operation("Include the disk in backups, in the guest's hardware form."),
     order: 820,

@@ -107,6 +107,7 @@ export const backupKinds = {
     outageRole: 'independent',
     inputs: backupJobInputs,
     reportsLostData: true,
+    startsWithEachLoss: true,
     namesFormerGuests: true,
     ...dataProtectionProblem,
   },

@@ -132,6 +132,8 @@ export interface AlarmKindDefinition extends ProblemDescription {
   readonly harms?: readonly string[];
   /** The alarm reports data that its end does not bring back. */
   readonly reportsLostData?: boolean;
+  /** Its start is the time of the latest loss, and channels are told of each. */
+  readonly startsWithEachLoss?: boolean;
   /** The alarm's guests no longer have their VMIDs, which other guests may have now. */
   readonly namesFormerGuests?: boolean;
   /** The kind that its guests have during a repair by hand. That causes no new message while this incident is open. */

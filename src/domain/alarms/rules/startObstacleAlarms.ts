@@ -139,6 +139,8 @@ function toAlarm(input: AlarmContext, topic: string, group: readonly BlockedGues
   const guests = toAlarmGuests(
     source,
     group.map(({ id }) => id),
+  ).map((guest) =>
+    cause === 'disk' && source.guest(guest.id)?.status === 'stopped' ? { ...guest, isDown: true } : guest,
   );
   const others = guests.filter(({ id }) => id !== first.id).map(({ label }) => label);
   const describe = running.length > 0 ? messages.runningReason : messages.guestReason;

@@ -45,6 +45,25 @@ describe('an alarm that is not repaired', () => {
     });
   }
 
+  it('announces each further pruning', async () => {
+    const first = about('backupsPruned', 100);
+    await trial.show(900, first);
+    await trial.show(900, first);
+    await trial.show(900, about('backupsPruned', 100));
+    assert.deepEqual(changes(), ['started', 'worsened']);
+  });
+
+  for (const wasRunning of [true, false])
+    it(`${wasRunning ? 'reports the stop of a guest' : 'resolves a stopped guest'} without its disk`, async () => {
+      const alarm = about('guestDiskMissing', 100);
+      const stopped = { ...alarm, guests: alarm.guests.map((guest) => ({ ...guest, isDown: true })) };
+      await trial.show(900, wasRunning ? alarm : stopped);
+      await trial.show(900, stopped);
+      await trial.show(900);
+      assert.deepEqual(changes(), ['started', ...(wasRunning ? ['worsened'] : []), 'resolved']);
+      assert.equal(notificationLevel(end()), wasRunning ? 'warning' : 'resolved');
+    });
+
   for (const [wasIsolated, wasReset] of [
     [true, true],
     [true, false],
