@@ -20,7 +20,7 @@ import { KeyedPoller } from '../polling/keyedPoller.ts';
 import { FailedThaws } from '../tasks/failedThaws.ts';
 import type { TaskHistory } from '../tasks/taskHistory.ts';
 import { VmidRecorder } from '../vmids/vmidRecorder.ts';
-import { periodAt } from '../vmids/vmidTimeline.ts';
+import { mayBeDeletedSince, periodAt } from '../vmids/vmidTimeline.ts';
 import { BackupContent } from './backupContent.ts';
 import { BackupHistory } from './backupHistory.ts';
 import { BackupIndex } from './backupIndex.ts';
@@ -137,7 +137,11 @@ export class BackupReader implements Disposable {
       clock,
       tasks: options.tasks,
       records: options.records,
-      changed: evidenceChanged,
+      changed: () => {
+        // A VMID can change hands between two polls.
+        this.profiles.retain((vmid, readAtMs) => !mayBeDeletedSince(this.vmids.timelineOf(vmid), readAtMs));
+        evidenceChanged();
+      },
       store: () => this.stored.source?.ledger,
       backupTasks: () => this.#history.nodes.flatMap((node) => this.#history.runsOn(node)),
       identityOf: (guest) => {

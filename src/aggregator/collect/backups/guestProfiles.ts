@@ -57,10 +57,10 @@ export class GuestProfiles {
     this.#changed(vmid);
   }
 
-  /** Forgets the guests that are no longer listed, because their VMIDs can be used again. */
-  retain(isListed: (vmid: number) => boolean): void {
-    for (const vmid of this.#profiles.keys()) {
-      if (isListed(vmid)) continue;
+  /** Forgets the guests that are gone, because their VMIDs can be used again. */
+  retain(stillExists: (vmid: number, readAtMs: number) => boolean): void {
+    for (const [vmid, { atMs }] of this.#reads) {
+      if (stillExists(vmid, atMs)) continue;
       this.#profiles.delete(vmid);
       this.#reads.delete(vmid);
     }

@@ -9,10 +9,12 @@ import type { GuestInstance } from '../backups/ownership.ts';
 import { relateRow, wasRemoved } from '../backups/vanishedGuests.ts';
 import { explainMissingGuest } from '../inventory/explainAbsence.ts';
 import { canBeConfirmed } from '../vmids/userProofs.ts';
-import { periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
+import { mayBeDeletedSince, periodAt, toNodeSeconds } from '../vmids/vmidTimeline.ts';
 
 /** Covers the time between two saves of a guest's row. */
 const maxOverwriteGapSeconds = 180;
+/** How much older than the list of guests the task list can be. */
+const taskLagMs = 60_000;
 
 /** What decides whether the vanished guests of a cluster are lost. */
 export interface LossEvidence {
@@ -50,6 +52,9 @@ export async function judgeLoss(
     return row.loss;
   if (!(await evidence.readTasks(row.node))) return row.loss;
   if (wasRemoved(reader, vmid, lastSeenMs)) return null;
+  // The row was saved before the task list showed the deletion, so it describes the deleted guest.
+  if (holder !== undefined && mayBeDeletedSince(reader.vmids.timelineOf(vmid), lastSeenMs - taskLagMs))
+    return null;
   if (holder !== undefined && holder.kind === row.kind) {
     const identity = await evidence.identityOf(holder);
     if (identity === null) return row.loss;

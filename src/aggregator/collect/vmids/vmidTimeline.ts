@@ -184,6 +184,12 @@ export function periodAt({ periods }: VmidTimeline, seconds = Number.POSITIVE_IN
   return periods.findLast(({ fromSeconds }) => fromSeconds < seconds) ?? periods[0];
 }
 
+/** Whether another guest has replaced a deleted one since about this time on the aggregator's clock. Tasks have whole seconds. */
+export function mayBeDeletedSince(timeline: VmidTimeline, ms: number): boolean {
+  const deletion = timeline.periods.at(-2)?.start;
+  return deletion?.type === 'deleted' && deletion.atSeconds + 1 > toNodeSeconds(timeline, ms);
+}
+
 /** Converts a time on the aggregator's clock. */
 export function toNodeSeconds(
   { clockOffsetSeconds }: Pick<VmidTimeline, 'clockOffsetSeconds'>,

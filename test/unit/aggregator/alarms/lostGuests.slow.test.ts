@@ -476,6 +476,20 @@ describe('lost guests', function () {
       await expectQuiet();
     });
 
+    it('deleted and replaced at once, under the same name', async () => {
+      await open({ guests: 1 });
+      for (const [index, livesMs] of [2_200, 3_100, 4_300, 6_000].entries()) {
+        await create(300 + index, `twin${index}`);
+        await site.run(livesMs);
+        await perform(site, destroy(300 + index));
+        await create(300 + index, `twin${index}`);
+        await site.run(61_700);
+      }
+      await site.refresh();
+      await site.run(600_000);
+      await expectQuiet();
+    });
+
     it("overwritten with their own backup, or with another guest's", async () => {
       await open();
       for (const vmid of [100, 101]) {
