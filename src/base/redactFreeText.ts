@@ -28,7 +28,7 @@ const restOfLinePattern = new RegExp(
 
 /** A name with its account: `Password for root: …`, `Password (root): …`. */
 const qualifiedNamePattern =
-  /(\b(?:password|passphrase|login)(?: for [\w@.-]{1,60}| \([^()\r\n]{1,60}\))\*{0,2}:\*{0,2}[ \t]+)\S[^\r\n]*/gi;
+  /(\b(?:password|passphrase|login)(?: (?:for|of)(?: [\w@.'-]{1,60}){1,5}| \([^()\r\n]{1,60}\))\*{0,2}:\*{0,2}[ \t]+)\S[^\r\n]*/gi;
 
 /** The content of a QEMU secret object. */
 const secretObjectPattern = /(\bsecret,(?:(?!secret,)\S){0,500}?\bdata=)[^\s,]+/gi;
@@ -38,6 +38,9 @@ const restOfValuePattern = /\[redacted\][,;&"'](?![\w.-]{1,100}[=:])[^\s"'}\])]\
 
 /** A row of a Markdown table with two cells. */
 const tableRowPattern = /^(\|[ *]*((?:[\w.-]+ )*[\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
+
+/** The header, the rule and the rows of a Markdown table. */
+const tablePattern = /^(\|[^\n]*\n)(\|[ \t:|-]+\r?\n)((?:\|[^\n]*\n?)+)/gm;
 
 /** Password hashes and the aggregator's own API keys. */
 const secretPatterns = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;
@@ -61,7 +64,7 @@ export function redactSettings(value: string): string {
 export function redactFreeText(text: string): string {
   if (!secretHintPattern.test(text)) return text;
   return replaceValues(
-    redactSettings(text),
+    redactColumns(redactSettings(text)),
     ({ name, isQuoted }) => (isSecretInNotes(name) && !isQuoted ? restOfLinePattern : null),
     placeholder,
   )
@@ -71,6 +74,23 @@ export function redactFreeText(text: string): string {
     .replace(tableRowPattern, (row, head: string, label: string) =>
       isSecretLabel(label) ? `${head} ${placeholder} |` : row,
     );
+}
+
+/** Removes the cells of a Markdown table that are below the name of a secret. */
+function redactColumns(text: string): string {
+  return text.replace(tablePattern, (_table, head: string, rule: string, body: string) => {
+    const isSecret = head.split('|').map((cell) => {
+      const label = cell.replaceAll('*', '').trim();
+      // A column of logins holds user names.
+      return isSecretLabel(label) && !/login$/i.test(label);
+    });
+    const redactRow = (row: string): string =>
+      row
+        .split('|')
+        .map((cell, index) => (isSecret[index] && cell.trim() !== '' ? ` ${placeholder} ` : cell))
+        .join('|');
+    return head + rule + body.replace(/[^\r\n]+/g, redactRow);
+  });
 }
 
 function isSecretLabel(label: string): boolean {

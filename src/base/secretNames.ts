@@ -40,7 +40,7 @@ export const errorReason = `(?:${[
   '[Pp]ermission denied',
   '[Nn]o such ',
   'not (?:found|set|valid)\\b',
-  'too (?:short|long)\\b',
+  String.raw`too (?:short|long)(?=[.,;)]?[ \t]*(?:[\r\n]|$)|[,;:] | \()`,
   '(?:unable|failed) to ',
   'E[A-Z]{4,12}: ',
 ].join('|')})`;
@@ -82,7 +82,7 @@ export function truncateForSearch(text: string): string {
 
 /** The first word of a name that has two. */
 const qualifier =
-  '(?:recovery|pre-?shared|api|access|secret|private|encryption|license|master|unlock|seed|pass) (?=key|code|phrase)';
+  '(?:recovery|pre-?shared|api|access|secret|private|encryption|license|master|unlock|seed|pass|luks|wi-?fi|wlan|wpa2?|setup|auth|product|activation|bitlocker|backup|admin) (?=key|code|phrase)';
 
 /**
  * A name and its separator, optionally with Markdown emphasis. It matches only at the start of a name, so a long name
