@@ -135,6 +135,30 @@ describe('an overwrite with an unverified backup', () => {
     assert.equal(backupsOf(vmid).length, 1);
   });
 
+  for (const isSaved of [false, true])
+    it(`${isSaved ? 'needs no risk named for' : 'needs the loss named of'} a mount point that the backup ${isSaved ? 'has' : 'lacks'}`, async () => {
+      const vmid = nextVmid++;
+      const guest = putGuest(world, { vmid, node, type: 'lxc', status: 'stopped', cores: 2 });
+      guest.config.set(
+        'mp0',
+        `nas:${vmid}/vm-${vmid}-disk-1.raw,mp=/data,size=1G${isSaved ? ',backup=1' : ''}`,
+      );
+      const { id, target } = await request('lxc', vmid);
+      assert.deepEqual(risksIn(await findingsOf(id)), isSaved ? [] : ['data_loss']);
+      assert.equal((await post('tom', `/${id}/approve`, target)).text.includes(riskNotAccepted), !isSaved);
+      if (!isSaved) await approveRequest(service, id, { ...target, accept_risks: ['data_loss'] });
+    });
+
+  it("needs the loss named if the backup is another guest's", async () => {
+    const vmid = nextVmid++;
+    const guest = putGuest(world, { vmid, node, type: 'qemu', status: 'stopped', cores: 2 });
+    putBackup(world, vmid);
+    guest.config.set('smbios1', 'uuid=00000000-0000-4000-a000-000000000000');
+    const { id, target } = await request('qemu', vmid);
+    assert.ok((await post('tom', `/${id}/approve`, target)).text.includes(riskNotAccepted));
+    await approveRequest(service, id, { ...target, accept_risks: ['data_loss'] });
+  });
+
   it('is refused if the room has gone since the approval', async () => {
     const { id, target, cores } = await request('qemu');
     await approveRequest(service, id, target);

@@ -308,7 +308,8 @@ describe('restoring backups', () => {
           (await send('tom', `/${id}/approve`, { ...target, backup: 'nas:backup/other' })).status,
           409,
         );
-        assert.equal((await send('tom', `/${id}/approve`, target)).status, 200);
+        const accepted = { ...target, ...(type === 'lxc' && { accept_risks: ['data_loss'] }) };
+        assert.equal((await send('tom', `/${id}/approve`, accepted)).status, 200);
         assert.equal(guest.config.get('cores'), '7');
         assert.equal((await send('mira', `/${id}/execute`, target)).status, 200);
         const ended = await eventually(

@@ -66,7 +66,8 @@ export async function executeConfirmed(
     const risks = risksIn(preview.ranked_findings);
     // A deletion includes a disk that only the guest's process still holds. A restore or a rollback can fail, so it does not.
     const lost = request.action === 'destroy' ? (['data_loss'] as const) : [];
-    if (needsShutdown(preview)) await shutDown(context, access, request, [...risks, ...lost]);
+    if (needsShutdown(preview))
+      await shutDown(context, access, request, [...risks.filter((risk) => risk !== 'data_loss'), ...lost]);
     await startExecution(context, chosen, risks);
   } catch (error) {
     await withdraw(context, active, request.id);

@@ -1,7 +1,6 @@
 import {
   defineFindings,
   informs,
-  losesData,
   outage,
   uncheckedDetail,
   weakens,
@@ -92,7 +91,7 @@ export const preflightMessages = defineFindings('preflight', {
   wouldNotStart: '{guest} would fail to start.',
   hostPathNotClonable: '{key} is a path on the node, which Proxmox cannot clone. Detach it first.',
 
-  vmidHasBackups: losesData(
+  vmidHasBackups: weakens(
     'Old backups',
     'Backups of an earlier VMID {vmid} may be pruned',
     'Storage {storage} has backups of an earlier guest with VMID {vmid}. They may be pruned when the new guest is backed up.',

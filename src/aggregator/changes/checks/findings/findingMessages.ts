@@ -82,7 +82,14 @@ export const lossMessages = defineFindings('loss', {
   sinceBackup: losesData('Data', 'All data since the backup of {time} will be lost'),
   sinceAge: 'The last {age} of data will be lost',
   allData: losesData('Data', 'All current data will be replaced'),
-  otherGuestsBackup: losesData('Wrong guest', "Will be replaced with another guest's backup"),
+  otherGuestsBackup: risky(
+    'data_loss',
+    losesData(
+      'Wrong guest',
+      "Will be replaced with another guest's backup",
+      'The backup belongs to another guest, so none of the current data will remain.',
+    ),
+  ),
   onlyCopy: losesData('Replica', 'It may be the only or the newest copy'),
   lastBackup: informs('Last backup', '{time} on {storage}'),
   recentBackup: reassures('Last backup', '{time} on {storage}'),

@@ -29,6 +29,8 @@ export async function earlierFailureFindings(
     // Proxmox lists the newest task first.
     for (const { upid, status } of rows) {
       if (!(await readLogLines(api, upid, maxLogLines)).some((line) => line.includes(name))) continue;
+      // Proxmox refuses another guest's backup before it reads the data.
+      if (status?.includes('backup belongs to another guest')) continue;
       return status === null || /^(?:OK$|WARNINGS)/.test(status)
         ? []
         : [warning('previous_restore_failed', restoreMessages.previousRestoreFailed.finding({ node }))];

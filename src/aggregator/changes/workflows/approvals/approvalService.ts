@@ -227,6 +227,7 @@ export class ApprovalService {
       const users = (await readStorageUsers(actionOf(record), subject, cluster)) ?? [];
       const findings = [
         ...users,
+        ...((await actionOf(record).readRisks?.(subject, live, cluster)) ?? []),
         ...findingsIn(requestFindings(volumeUse, cluster)),
         ...(precaution === null ? [] : [precaution.finding]),
       ];

@@ -105,6 +105,8 @@ export interface GuardedAction {
   blocker(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<ApprovalBlocker | null>;
   /** Returns what the action is meant to destroy, with the worst first. It reads nothing, so a preview always has it. */
   mainEffects(record: ActionSubject, live: LiveGuest): Finding[];
+  /** Returns the findings among which are its own risks. Rejects with `HttpFailure`, so that no approval skips them. */
+  readRisks?(record: ActionSubject, live: LiveGuest, cluster: IntentCluster): Promise<Finding[]>;
   /** Returns the effects on the guest, and the change to preview for the cluster; `null` when they cannot be read. */
   predict(
     record: ActionSubject,

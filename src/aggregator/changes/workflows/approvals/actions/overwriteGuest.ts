@@ -162,6 +162,12 @@ export const overwriteGuest: GuardedAction = {
     lossSince('sinceBackup', target?.backup?.is_from_different_guest ? null : (target?.taken_at ?? null)),
   ],
 
+  async readRisks(subject, live, cluster) {
+    const { backup } = await inspect(subject, live, cluster);
+    const losses = backup === null ? [] : overwriteLosses(backup, live, [], null);
+    return [...this.mainEffects(subject, live), ...losses.flatMap(({ finding }) => finding ?? [])];
+  },
+
   async predict(subject, live, cluster) {
     const currentSubject = { ...subject, node: live.node };
     try {

@@ -13,10 +13,13 @@ export const overwriteMessages = defineFindings('overwrite', {
   backupChanged:
     'Backup {volume} has changed since this request was submitted. Reject this request and create a new one.',
 
-  excludedVolumeDeleted: losesData(
-    'Not in backup',
-    '{key} will be deleted for good',
-    '{key} ({volume}) is not in the backup and will be deleted with all its data.',
+  excludedVolumeDeleted: risky(
+    'data_loss',
+    losesData(
+      'Not in backup',
+      '{key} will be deleted for good',
+      '{key} ({volume}) is not in the backup and will be deleted with all its data.',
+    ),
   ),
   excludedDiskDetached: outage(
     'Not in backup',

@@ -18,6 +18,7 @@ const ignoredKeys: ReadonlySet<string> = new Set([
   'description',
   'parent',
   'lock',
+  'meta',
   'vmgenid',
   'snaptime',
   'snapstate',
