@@ -239,7 +239,10 @@ export function backupCell(row: GuestRow, nowMs: number): GridCell {
   if (hasCorruptBackup(result))
     return cell(age === null ? state.shortLabel : messages.ageCorrupt({ age }), true);
   if (isUsable === false)
-    return cell(result.backup?.state === 'none' ? commonMessages.none() : state.shortLabel, !guest.template);
+    return cell(
+      result.backup?.state === 'none' ? commonMessages.none() : state.shortLabel,
+      needsBackup(guest),
+    );
   if (age === null)
     return cell(jobState === 'noJob' && !guest.template ? messages.noJob() : state.shortLabel);
   const format = backupAgeMessage(jobState, problem !== null);

@@ -236,7 +236,8 @@ async function silenceInCluster(
 export const silencesCommand = defineCommand(withCluster, async (server, _args, options) => {
   const silences = await readSilences(server, options.cluster);
   const alarms = await readSilencedAlarms(server, options.cluster);
-  printResult(options, { silences, alarms }, () =>
+  const marks = await readMarks(server, options.cluster);
+  printResult(options, { silences, alarms, marks }, () =>
     tableLines(messages.silenceColumns(), [
       ...silences.map((silence) => [
         silence.id,
@@ -252,6 +253,15 @@ export const silencesCommand = defineCommand(withCluster, async (server, _args, 
         cluster,
         subject,
         kind,
+        expiresAtMs && formatDayAndTime(expiresAtMs),
+        by,
+        comment,
+      ]),
+      ...marks.map(({ cluster, name, type, expiresAtMs, by, comment }) => [
+        null,
+        cluster,
+        name,
+        type,
         expiresAtMs && formatDayAndTime(expiresAtMs),
         by,
         comment,
@@ -355,6 +365,15 @@ async function readSilences({ call }: ServerConnection, key: string | undefined)
     key === undefined ? readBackupServerSilences(call) : [],
   ]);
   return [...ofClusters.flat(), ...ofServers];
+}
+
+async function readMarks({ call }: ServerConnection, key: string | undefined) {
+  const { clusters } = await call(queryRoutes.summary, { query: { cluster: key } });
+  const lists = clusters.map(async ({ cluster }) => {
+    const marks = await call(acknowledgementRoutes.listIntentionallyOff, { params: { cluster } });
+    return marks.intentionallyOff.map((mark) => ({ cluster, ...mark }));
+  });
+  return (await Promise.all(lists)).flat();
 }
 
 /** An older aggregator has no such silences, and a key that is limited to clusters sees none. */

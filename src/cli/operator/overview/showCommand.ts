@@ -42,7 +42,7 @@ export const showCommand = defineCommand(
       performance: detail.performance ?? null,
     };
     printResult(options, json, () => {
-      const backupState = guestBackupState({ backup });
+      const backupState = guestBackupState({ backup, intended: guests[0]?.intended });
       const usage = guest.state === 'running' ? status : null;
       const values = [
         joinSentences(`${guest.label}.`, guest.explanation, guest.nextStep),

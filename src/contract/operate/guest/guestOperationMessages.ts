@@ -73,7 +73,7 @@ export const guestOperationMessages = defineMessages('guestOperation', {
 
   cloneProgress: 'Cloning',
   cloneNameOption:
-    'Name of the new guest. The clone gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses and the "Start at boot" option.',
+    'Name of the new guest. The clone gets the next free VMID, a copy of the disks, and the same settings, including static IP addresses. It does not start at boot.',
   clonePoolOption: 'Pool to create the clone in',
   cloneLinkedOption: 'Shares the disks of a template instead of copying them.',
   invalidCloneName: 'Enter a valid DNS name with only letters, digits, dots and hyphens.',

@@ -38,7 +38,7 @@ export async function compareAddresses(
   const existing = [...guests.values()].filter(
     ({ template, status }) => !template && (hasNewAddress || status !== 'stopped'),
   );
-  const known = await readKnownAddresses(existing, probe, sources);
+  const known = await readKnownAddresses(existing, new Set(claims.map(({ value }) => value)), probe, sources);
   for (const { vmid, before, after } of transitions) {
     const released = difference(before?.config, after.config).map(({ value }) => value);
     const kept = known.get(vmid)?.filter((value) => !released.includes(value));
@@ -83,18 +83,19 @@ export async function compareAddresses(
 /** Returns the addresses by VMID. The newest guests are the likeliest duplicates, and the last to be indexed. */
 async function readKnownAddresses(
   guests: readonly GuestFacts[],
+  claimed: ReadonlySet<string>,
   probe: ClusterProbe,
   sources: PreviewSources,
 ): Promise<Map<number, readonly string[]>> {
   const known = new Map((await sources.readAddresses()).map(({ vmid, addresses }) => [vmid, addresses]));
-  const missing = guests.filter(({ vmid }) => !known.has(vmid)).slice(-maxLiveReads);
-  await forEachBounded(missing, maxConcurrentReads, async (guest) => {
+  // The index also has the addresses of disconnected devices.
+  const due = guests.filter(({ vmid }) => known.get(vmid)?.some((value) => claimed.has(value)) ?? true);
+  await forEachBounded(due.slice(-maxLiveReads), maxConcurrentReads, async (guest) => {
     const config = (await readUnchanged(guest, probe, true))?.after.config;
-    if (config != null)
-      known.set(
-        guest.vmid,
-        addressesOf(config).map(({ value }) => value),
-      );
+    if (config == null) return;
+    const configured = new Set(allAddressesOf(config).map(({ value }) => value));
+    const reported = known.get(guest.vmid)?.filter((value) => !configured.has(value)) ?? [];
+    known.set(guest.vmid, [...addressesOf(config).map(({ value }) => value), ...reported]);
   });
   return known;
 }
@@ -131,9 +132,14 @@ function ipAddresses(config: GuestValues) {
 function addressesOf(values: GuestValues): Address[] {
   const isConnected = (key: string): boolean =>
     parsePropertyString(values[key.replace('ipconfig', 'net')] ?? '').pairs.get('link_down') !== '1';
-  const config = Object.fromEntries(
-    Object.entries(values).filter(([key]) => /^(?:net|ipconfig)\d+$/.test(key) && isConnected(key)),
+  return allAddressesOf(
+    Object.fromEntries(
+      Object.entries(values).filter(([key]) => /^(?:net|ipconfig)\d+$/.test(key) && isConnected(key)),
+    ),
   );
+}
+
+function allAddressesOf(config: GuestValues): Address[] {
   return [
     ...ipAddresses(config).map(({ host }) => ({ value: host, isMac: false })),
     ...parseNics(config).flatMap(({ mac }) =>

@@ -30,7 +30,6 @@ export function requireAcceptedRisks(
     throw new ChangeRejectedError(409, refusal.code, joinSentences(refusal.message, consequence));
 }
 
-/** Joins the explanations of risks. */
-export function describeRisks(risks: readonly Finding[]): string {
+function describeRisks(risks: readonly Finding[]): string {
   return joinSentences(...new Set(risks.map(({ explanation, value }) => explanation ?? value)));
 }
