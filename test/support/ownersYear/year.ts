@@ -139,6 +139,7 @@ export class Year {
     const { site, judge } = this;
     site.story.add('problem', text);
     const before = fingerprintOf(site.clusters);
+    const refusalCount = site.story.textsOf('refusal').length;
     if (remedy === undefined || !(await followRemedy(site, cluster, remedy))) return null;
     await site.run(60_000);
     judge.observe('proxbox');
@@ -152,7 +153,14 @@ export class Year {
       problems = await listProblems(site);
     }
     if (isFutile(problems)) {
-      site.story.add('futileRemedy', `${remedy.title} for ${kind}`);
+      // A retention may need another guest's backups protected first, and that refusal says to wait for the node.
+      const awaitsNode =
+        kind === 'jobKeepsAll' &&
+        site.story
+          .textsOf('refusal')
+          .slice(refusalCount)
+          .some((refusal) => refusal.includes('(node_offline)'));
+      if (!awaitsNode) site.story.add('futileRemedy', `${remedy.title} for ${kind}`);
       this.#postponed.set(`${cluster} ${kind} ${remedy.title}`, {
         untilMs: site.clock.now() + retryMs,
         wasNodeOff: this.#isNodeOff,

@@ -11,6 +11,8 @@ import { clusterProblem, type KnownBackupSources, updateKnownBackups } from './k
 
 const maxAgeMs = 30_000;
 const timeoutMs = 3_000;
+/** Until a read has finished, there are no last known storages, and a change would pass unchecked. */
+const firstTimeoutMs = 15_000;
 /** The background reads provide the configurations of further guests. */
 const maxReadGuests = 64;
 const maxConcurrentReads = 4;
@@ -33,10 +35,14 @@ export class ServedStorageReader {
   async read(key: string): Promise<readonly ServedStorage[]> {
     if (this.#clock.monotonicMs() - (this.#updatedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) > maxAgeMs) {
       const update = this.#updates.run(key, () => this.#update(key));
-      await waitWithTimeout(update, this.#clock, timeoutMs);
+      await waitWithTimeout(update, this.#clock, this.#timeoutMsOf(key));
       this.#updatedAtMs.set(key, this.#clock.monotonicMs());
     }
     return this.#sources.getTracker(key)?.reader.servedStorages ?? [];
+  }
+
+  #timeoutMsOf(key: string): number {
+    return this.#updatedAtMs.has(key) ? timeoutMs : firstTimeoutMs;
   }
 
   async #update(key: string): Promise<void> {
@@ -50,7 +56,7 @@ export class ServedStorageReader {
           maps.declarations.some(({ storage, on }) => storage === name && on.startsWith('guest:')),
       );
     if (mayBeServed !== true) return;
-    await this.#collector.ensureFresh(maxAgeMs, timeoutMs, key);
+    await this.#collector.ensureFresh(maxAgeMs, this.#timeoutMsOf(key), key);
     const records = this.#collector.records(key);
     if (records === null || clusterProblem(records) !== null) return;
     await this.#readMissingProfiles(key);
