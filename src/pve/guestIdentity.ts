@@ -46,6 +46,11 @@ export function generatedIdsOf({ uuid, macs }: GuestIdentity): string[] {
   return (uuid === null ? macs : [uuid]).map((id) => id.toLowerCase());
 }
 
+/** Whether this is what a failed restore leaves of a VM: a configuration without disks, a name or any ID. */
+export function isEmptied({ name, uuid, createdAtSeconds, macs }: GuestIdentity): boolean {
+  return name === null && uuid === null && createdAtSeconds === null && macs.length === 0;
+}
+
 /** Whether two identities are those of one guest, or of a guest and its exact copy. */
 export function isSameIdentity(a: GuestIdentity, b: GuestIdentity): boolean {
   return ['same', 'plausible'].includes(compareIdentities(a, b));

@@ -179,7 +179,8 @@ export class BackupReader implements Disposable {
     this.#jobs = new KeyedPoller({
       clock,
       read: () => this.#readJobs(),
-      intervalMs: () => 2 * minuteMs,
+      // An edit of a job leaves no task, and its next run could prune the backups of a lost guest.
+      intervalMs: () => (this.#hasReusedLostVmid() ? 15_000 : 2 * minuteMs),
       changed: () => {
         const json = JSON.stringify(this.#jobs.resultOf(clusterKey), (key, value) =>
           key === 'event' ? null : value,
@@ -331,6 +332,12 @@ export class BackupReader implements Disposable {
       (vmid) => isDeleted(vmid) || this.inspector.hasReadContent(vmid),
       (vmid) => isDeleted(vmid) || (this.#sharedHardware !== null && this.profiles.get(vmid) !== undefined),
     );
+  }
+
+  #hasReusedLostVmid(): boolean {
+    const { clusters, guests } = this.records;
+    const lost = new Set(clusters[0]?.checks?.lostGuests?.map(({ vmid }) => vmid));
+    return lost.size > 0 && guests.some(({ vmid }) => lost.has(vmid));
   }
 
   /** Processes `/cluster/tasks`. */

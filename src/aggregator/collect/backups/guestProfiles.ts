@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { deepEqual } from '../../../base/deepEqual.ts';
 import { attachedTo, type GuestDisk, holdsGuestData } from '../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { ownName } from '../../../contract/guestName.ts';
 import type { GuestProfile, ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
@@ -38,20 +39,23 @@ export class GuestProfiles {
     readonly vmid: number;
     readonly name: string | null;
   }): GuestProfile | undefined {
-    return this.#reads.get(vmid)?.name === name ? this.get(vmid) : undefined;
+    return this.#reads.get(vmid)?.name === ownName({ vmid, name }) ? this.get(vmid) : undefined;
   }
 
   /** Returns when a guest's configuration was last read under its listed name, or 0. */
   readAtMs({ vmid, name }: { readonly vmid: number; readonly name: string | null }): number {
     const read = this.#reads.get(vmid);
-    return read?.name === name ? read.atMs : 0;
+    return read?.name === ownName({ vmid, name }) ? read.atMs : 0;
   }
 
   /** Processes a configuration. That of a guest that is still being created is incomplete, and is ignored. */
   record({ vmid, kind }: GuestLocation, config: RawRow): void {
     if (!('digest' in config) || config.lock === 'create' || config.lock === 'clone') return;
     const profile = toGuestProfile(kind, config, vmid);
-    this.#reads.set(vmid, { name: readText(config.name ?? config.hostname), atMs: this.#clock.now() });
+    this.#reads.set(vmid, {
+      name: ownName({ vmid, name: readText(config.name ?? config.hostname) }),
+      atMs: this.#clock.now(),
+    });
     if (deepEqual(profile, this.#profiles.get(vmid))) return;
     this.#profiles.set(vmid, profile);
     this.#changed(vmid);

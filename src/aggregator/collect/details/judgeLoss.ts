@@ -2,7 +2,7 @@ import { ownName } from '../../../contract/guestName.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy } from '../../../contract/model/guests/testCopy.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
-import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
+import { type GuestIdentity, isEmptied } from '../../../pve/guestIdentity.ts';
 import type { VanishedGuest } from '../backups/backupInventory.ts';
 import type { BackupReader } from '../backups/backupReader.ts';
 import type { GuestInstance } from '../backups/ownership.ts';
@@ -58,7 +58,8 @@ export async function judgeLoss(
   if (holder !== undefined && holder.kind === row.kind) {
     const identity = await evidence.identityOf(holder);
     if (identity === null) return row.loss;
-    if (isSuccessor(row, { vmid, identity }, reader) || wasOverwritten(row, reader)) return null;
+    if (isSuccessor(row, { vmid, identity }, reader) || (wasOverwritten(row, reader) && !isEmptied(identity)))
+      return null;
   }
   return (await isBack(row, evidence)) ? 'closed' : 'confirmed';
 }

@@ -3,6 +3,7 @@ import {
   type GuestIdentity,
   generatedIdsOf,
   haveSameIds,
+  isEmptied,
   isSameIdentity,
 } from '../../../pve/guestIdentity.ts';
 import { type ContinuityProof, isArrival } from './vmidLedger.ts';
@@ -72,6 +73,8 @@ const creationMarginSeconds = 60;
 export function relateGuests(past: PastGuest, guest: KnownGuest): Relation {
   const { identity: saved, origin, atSeconds } = past;
   const { identity: current, timeline } = guest;
+  // Its backups would otherwise replace those of the guest that it was.
+  if (saved && current && isEmptied(current) && generatedIdsOf(saved).length > 0) return 'other';
   const period = periodAt(timeline, guest.atSeconds);
   const match = saved && current && compareIdentities(saved, current);
   // The time of a file comes from its name, so another time zone can move it before the creation of its VM.

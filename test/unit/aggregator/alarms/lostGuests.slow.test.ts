@@ -19,6 +19,7 @@ import {
   migrate,
   rename,
   runBackups,
+  setBackupJob,
 } from '../../../support/alarmLifecycle/steps.ts';
 import { enableAllWrites, planFor, recover, setPower } from '../../../support/recovery/recover.ts';
 
@@ -135,6 +136,37 @@ describe('lost guests', function () {
         [[undefined, isLost]],
       );
     });
+
+  it('include a VM that a failed overwrite has emptied, whose last backup is then protected', async () => {
+    await open();
+    await site.operatorApi.write('POST', '/nodes/sim-n01/qemu/100/status/stop', {});
+    await backUp(100);
+    const backups = site.actualState.volumes.listByStorage('', 'pbs').filter(({ vmid }) => vmid === 100);
+    const intact = backups.at(-2)?.backup ?? assert.fail();
+    Object.assign(backups.at(-1)?.backup ?? assert.fail(), { damage: 'data' });
+    await restoreByHand(100, { force: 1 });
+    await site.run(saveMs);
+    await expectLost(100);
+    assert.ok(backups.some(({ backup }) => backup?.isProtected));
+    await restoreByHand(100, { force: 1, archive: backups.find(({ backup }) => backup === intact)?.volid });
+    await site.run(saveMs);
+    await expectLost();
+  });
+
+  it('have their backup protected soon after a job gets the guest with their VMID', async () => {
+    await open();
+    await perform(site, setBackupJob({ excludedVmids: [100] }));
+    removeGuest(site.actualState, site.guest(100));
+    await expectLost(100);
+    await create(100, 'other');
+    await site.run(250_000);
+    const isProtected = () =>
+      site.actualState.volumes.listByStorage('', 'pbs').some(({ backup }) => backup?.isProtected);
+    assert.equal(isProtected(), false);
+    await perform(site, setBackupJob({ excludedVmids: [] }));
+    await site.run(60_000);
+    assert.equal(isProtected(), true);
+  });
 
   it('include a single guest, while the others of its node remain', async () => {
     await open();

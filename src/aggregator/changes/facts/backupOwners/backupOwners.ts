@@ -1,6 +1,6 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { storageOfVolume } from '../../../../base/volumeId.ts';
-import { guestLabel, type NamedGuest } from '../../../../contract/guestName.ts';
+import { guestLabel, type NamedGuest, ownName } from '../../../../contract/guestName.ts';
 import { mayBeSameVolume } from '../../../../domain/hardware/networkVolume.ts';
 import type { GuestIdentity } from '../../../../pve/guestIdentity.ts';
 import { findRestoredArchive } from '../../../../pve/restoreLog.ts';
@@ -100,7 +100,10 @@ export class BackupOwners {
     const tasks = await this.readTasks();
     const isPlanned = holder.restoredIdentity !== undefined;
     const isOwn = isPlanned || tasks.unreadNodes.length > 0 ? null : await tasks.hasCreatedBackup(backup);
-    if (isOwn && isUnbrokenSince(tasks.timelines.of(vmid), ctime)) return 'same';
+    // A failed overwrite empties a VM without a break, and takes its name too.
+    const { name = null } = (await this.#probe.facts()).guests.get(vmid) ?? {};
+    const mayBeEmptied = name !== null && ownName({ vmid, name }) === null;
+    if (isOwn && !mayBeEmptied && isUnbrokenSince(tasks.timelines.of(vmid), ctime)) return 'same';
     const reading = this.#holders.get(vmid) ?? readHolder(this.#probe, holder, tasks);
     this.#holders.set(vmid, reading);
     const [identity, evidence] = await Promise.all([this.identityIn(backup), reading]);

@@ -1,8 +1,10 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import type { Guest } from '../../../../contract/model/guests/guest.ts';
 import { isTestCopy } from '../../../../contract/model/guests/testCopy.ts';
+import { isEmptied } from '../../../../pve/guestIdentity.ts';
 import type { PveVolume } from '../../../../pve/storageRecords.ts';
 import type { BackupIndex } from '../../../collect/backups/backupIndex.ts';
+import { lastIdentityOf } from '../../../collect/backups/backupInventory.ts';
 import { type BackupListing, backupKindOf } from '../../../collect/backups/backupListing.ts';
 import type { BackupReader } from '../../../collect/backups/backupReader.ts';
 import type { ClusterBackups } from '../../../collect/backups/backupRecords.ts';
@@ -167,6 +169,8 @@ function createUnloggedFinder({
 /** Returns the latest time at which another guest may have had a guest's VMID; 0 if nothing suggests one. */
 function findHandover(reader: BackupReader, guest: Guest): number {
   const { vmid } = guest;
+  const profile = reader.profiles.currentOf(guest);
+  if (profile && isEmptied(lastIdentityOf({ ...guest, profile }))) return Number.POSITIVE_INFINITY;
   const evidence = reader.inspector.evidenceOf(guest);
   const { saved, series = [] } = evidence;
   const listings = reader.content.listingsOf(vmid);
