@@ -18,7 +18,7 @@ import { actionMessagesOf, dataLossWarning } from '../changes/requestActions.ts'
 import { backupTargetLine } from '../changes/restoreImpact.ts';
 import { previewMessages } from '../preview/previewMessages.ts';
 import { sentenceFindings, unrankedWarning } from '../preview/releasedFindings.ts';
-import type { Review } from '../preview/review.ts';
+import { confirmButton, type Review } from '../preview/review.ts';
 import { toPreview } from '../preview/toPreview.ts';
 import { volumeMessages } from '../text/volumeMessages.ts';
 import { sizeText } from '../text/volumeText.ts';
@@ -120,7 +120,11 @@ export function executeReview(
   const review = toReview(request, action, requestPreview(request, nowMs, shutsDown));
   return {
     ...executeConfirmation(request, nowMs),
-    review: { ...review, remarks, button: messages[request.action]() },
+    review: {
+      ...review,
+      remarks,
+      button: confirmButton(messages[request.action](), request.ranked_findings),
+    },
   };
 }
 
@@ -152,7 +156,7 @@ export function approveReview(
     review: {
       ...review,
       remarks: approvalRemarks(request, nowMs),
-      button: messages.approve(),
+      button: confirmButton(messages.approve(), checked.ranked_findings),
       isPreliminary: true,
     },
   };

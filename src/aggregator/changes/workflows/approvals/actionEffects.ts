@@ -94,6 +94,12 @@ export function describeAction(
   ];
   return {
     sideEffects: effects === null && volumes.length === 0 ? null : all.map(toReleased),
-    findings: worstFirst(about(toGuestSubject(live.snapshot), findings)),
+    // A risk is worse than the loss that the request asks for.
+    findings: worstFirst(
+      about(
+        toGuestSubject(live.snapshot),
+        findings.toSorted((a, b) => Number(!a.risk) - Number(!b.risk)),
+      ),
+    ),
   };
 }

@@ -1,6 +1,7 @@
 import { formatBytes } from '../../../../base/format.ts';
 import { volumesOf } from '../../../../base/guestDisk.ts';
 import { joinSentences } from '../../../../base/text.ts';
+import { storageOfVolume } from '../../../../base/volumeId.ts';
 import { explain } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -29,6 +30,9 @@ const proofLifetimeSeconds = 7 * 24 * 3_600;
 
 /** How much larger than the requested backup a new one is assumed to be at most. */
 const growthFactor = 2;
+
+/** What the backup must leave free on a node's system disk. */
+const systemDiskReserveBytes = 4 * 1024 ** 3;
 
 interface PlanContext {
   readonly operate: OperationService;
@@ -134,10 +138,17 @@ async function planBackup(context: PlanContext): Promise<Precaution | string> {
   const { storages } = await probe.factsWithFreeSpace(live.node, (row) => row.content.includes('backup'));
   const candidates = storages
     .filter((row) => row.node === live.node && acceptsNewVolumes(row, 'backup'))
-    .filter(({ freeBytes }) => (freeBytes ?? 0) >= neededBytes)
+    .filter(
+      ({ storage, freeBytes }) =>
+        (freeBytes ?? 0) >= neededBytes + (storage === 'local' ? systemDiskReserveBytes : 0),
+    )
     .sort((a, b) => (b.freeBytes ?? 0) - (a.freeBytes ?? 0));
   let refusal: string | undefined;
-  for (const { storage } of candidates) {
+  for (const { storage, type } of candidates) {
+    if (type === 'pbs' && storage === storageOfVolume(backup.listEntry.volume)) {
+      refusal ??= messages.sharesData({ storage });
+      continue;
+    }
     const step: PrecautionStep = {
       operation: 'backup',
       vmid: subject.vmid,

@@ -56,6 +56,11 @@ function fingerprintOf({ listEntry, config }: InspectedBackup): string {
     .digest('hex');
 }
 
+/** A failed overwrite leaves a VM without them. */
+function hasSettings({ snapshot }: LiveGuest): boolean {
+  return ['rootfs', 'boot', 'smbios1'].some((key) => key in snapshot.config);
+}
+
 /** Reads the backup of a request and validates the restore. `backup` is `null` if it is unreadable or has changed. */
 async function inspect(
   { vmid, node, kind, target: requested }: ActionSubject,
@@ -112,7 +117,8 @@ export const overwriteGuest: GuardedAction = {
       verification: listEntry.verification,
       guest_name: config.values.name ?? config.values.hostname ?? null,
       is_from_different_guest:
-        judged?.verdict === 'otherGuest' || haveOtherUids(config.values, live.snapshot.config),
+        hasSettings(live) &&
+        (judged?.verdict === 'otherGuest' || haveOtherUids(config.values, live.snapshot.config)),
       verdict: judged?.verdict ?? 'unknown',
       ...(verifiedAt != null && { verified_at: verifiedAt }),
       target_storage: targetStorageOf(inspectedBackup, storage),
@@ -244,8 +250,7 @@ export const overwriteGuest: GuardedAction = {
         message: `${approvedActionMessages.responseLostWithoutTask({ error: evidence.message })} ${overwriteMessages.notOverwritten()}`,
       };
     if (evidence.kind !== 'task_failed') return unknownResult(record, overwriteGuest, error);
-    const hasSettings = ['rootfs', 'boot', 'smbios1'].some((key) => key in live.snapshot.config);
-    if (!isIntact && !hasSettings)
+    if (!isIntact && !hasSettings(live))
       return partialResult(overwriteMessages.disksLost({ error, guest: guestLabel(record) }));
     // A worker that was killed may have been deleting disks, or may have finished.
     if (!isIntact || live.lock !== null || error.startsWith('unexpected status'))

@@ -40,6 +40,8 @@ export function overwriteLosses(
     const { key, volume: volid } = volume;
     const storage = newStorages.get(key);
     if (!savedKeys.has(key) || storage === undefined) return [];
+    if (!volume.isBackedUp && !backup.config.disks.some((disk) => disk.volume === volid))
+      return [dataLoss(key, overwriteMessages.excludedDiskReplaced.finding({ key, volume: volid }))];
     return storage === volume.storage
       ? [dataLoss(key, overwriteMessages.diskReplaced.finding({ key, volume: volid }))]
       : [

@@ -21,6 +21,14 @@ export const overwriteMessages = defineFindings('overwrite', {
       '{key} ({volume}) is not in the backup and will be deleted with all its data.',
     ),
   ),
+  excludedDiskReplaced: risky(
+    'data_loss',
+    losesData(
+      'Not in backup',
+      '{key} will be replaced by another disk',
+      '{key} ({volume}) is excluded from backups, and the backup has another disk under that name. It will be deleted with all its data.',
+    ),
+  ),
   excludedDiskDetached: outage(
     'Not in backup',
     '{key} will be detached',
@@ -76,6 +84,7 @@ export const overwriteMessages = defineFindings('overwrite', {
   diskExcluded: 'Its backups exclude {key}.',
   lastBackupFailed: 'Its last backup failed.',
   noRoomForBackup: 'No backup storage has {size} free.',
+  sharesData: 'A new backup on {storage} would share its data with the untested one.',
   backupSizeUnknown: 'The size of its disks is unknown.',
   unprovenSinceApproval: 'Make room and execute the request again, or reject it and create a new one.',
   testFailed: 'The test of the backup failed.',
@@ -85,5 +94,5 @@ export const overwriteMessages = defineFindings('overwrite', {
   guestRemoved:
     'The restore failed: {error}. Proxmox removed {guest}, and its data may be lost. Check the task log, then restore a backup to VMID {vmid}.',
   disksLost:
-    'The restore failed: {error}. Proxmox had already deleted the disks and settings of {guest}. Check the task log, then restore another backup.',
+    'The restore failed: {error}. Proxmox had already deleted the disks and settings of {guest}. Check the task log, then restore another backup. If the guest was backed up first, that is the newest one.',
 });
