@@ -60,6 +60,15 @@ describe('the originals on a host that returns', function () {
     assert.equal(site.guest(100).status, 'running');
   });
 
+  it('are turned off if their host fails again just after its return', async () => {
+    await loseSingleHost();
+    await recover(site, toSpare);
+    await setPower(site, true, site.nodes, 65_000);
+    await setPower(site, false, site.nodes, 900_000);
+    assert.equal(site.guest(100).onboot, true);
+    assert.ok((await returnAndMeasure(100)) <= 60_000);
+  });
+
   it('are turned off on a node that rejoins its cluster', async () => {
     site = new Site({ nodes: 3, guests: 3, ha: 0, storage: 'local-zfs' });
     await watchSite(site);

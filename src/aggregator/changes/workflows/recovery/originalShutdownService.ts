@@ -46,7 +46,9 @@ export class OriginalShutdownService {
     const originals = (await cluster.api.storedEvidence?.cached?.originals()) ?? [];
     const records = collector.records(cluster.key);
     if (records === null) return;
-    const reachable = originals.filter(hasOpenOrder).filter(({ vmid }) => isHostResponding(records, vmid));
+    const ordered = originals.filter(hasOpenOrder);
+    const reachable = ordered.filter(({ vmid }) => isHostResponding(records, vmid));
+    for (const original of ordered.filter((each) => !reachable.includes(each))) await this.#suspend(original);
     if (reachable.length === 0) return;
     const isReadOnly = writeBlocker(await intent.settings(), cluster) !== null;
     const due: OrderedOriginal[] = [];
@@ -65,6 +67,16 @@ export class OriginalShutdownService {
     }
     for (const [uuid, group] of groupBy(due, ({ recovery }) => recovery.runUuid))
       await this.#turnOff(cluster, uuid, group);
+  }
+
+  /** The time and the attempts of an order start anew if its host fails again. */
+  async #suspend(original: OrderedOriginal): Promise<void> {
+    const { intent, store } = this.#options;
+    const { respondedAtMs, runUuids } = original.keepOff;
+    if (respondedAtMs === undefined || intent.clock.now() - respondedAtMs >= orderLifetimeMs) return;
+    await store.recoveries.changeOrders(original.recovery.runUuid, [
+      [original, { runUuids: runUuids.slice(-1) }],
+    ]);
   }
 
   async #decide({ vmid, keepOff }: OrderedOriginal, records: FleetRecords): Promise<'act' | 'wait' | 'end'> {
