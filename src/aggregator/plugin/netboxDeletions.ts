@@ -67,7 +67,9 @@ export class NetBoxDeletions {
     const request = await approvals.find(id);
     // The open request of this key may be a rollback or a restore, which NetBox's approval does not cover.
     requireTarget(request, target);
-    if (request.state === 'pending') {
+    // An approval that came from NetBox holds only while NetBox still has it.
+    const isFromNetBox = request.state === 'approved' && request.authorizer === approverOf(actor).actor;
+    if (request.state === 'pending' || isFromNetBox) {
       const canApprove = actor.has(decidePermission) && rules.requiresPersonToApprove !== true;
       const gap = isTrusted
         ? (findApprovalGap(deletion.request, request, rules) ??
@@ -80,7 +82,7 @@ export class NetBoxDeletions {
           joinSentences(pluginBackendMessages.approvalNeeded({ id }), canApprove ? gap : null),
           { deletion_request_id: id },
         );
-      await approvals.approve(id, approverOf(actor), target);
+      if (!isFromNetBox) await approvals.approve(id, approverOf(actor), target);
     }
     if (request.state !== 'executing') await executor.execute(id, actor, target);
     await executor.waitUntilSettled(id);

@@ -147,6 +147,21 @@ describe('a deletion that was approved in NetBox', () => {
     assert.deepEqual(await opened.writeServices?.store.approvalRequests.listOpen(), []);
   });
 
+  it("does not reuse NetBox's earlier approval once NetBox no longer has it", async () => {
+    await open('authorize_deletion_request');
+    const { deletionRequests } = await requestInNetBox();
+    const { config } =
+      fixture.simulator.world.clusters.get('lab')?.world.guests.get(guest.vmid) ?? assert.fail();
+    config.set('lock', 'backup');
+    await assertRefused('guest_locked');
+    config.delete('lock');
+    const [row = assert.fail()] = deletionRequests;
+    Object.assign(row, { state: 'pending', authorizer: null });
+    await assertRefused();
+    Object.assign(row, { state: 'approved', authorizer: 4 });
+    assert.deepEqual([(await execute()).status, guestExists()], [200, false]);
+  });
+
   it('is not trusted for the name of the key', async () => {
     trustedNetBoxActors = undefined;
     await open('authorize_deletion_request');
