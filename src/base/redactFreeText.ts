@@ -28,7 +28,7 @@ const restOfLinePattern = new RegExp(
 
 /** A name with its account: `Password for root: …`, `Password (root): …`. */
 const qualifiedNamePattern =
-  /(\b(?:password|passphrase|login)(?: (?:for|of)(?: [\w@.'-]{1,60}){1,5}| \([^()\r\n]{1,60}\))\*{0,2}:\*{0,2}[ \t]+)\S[^\r\n]*/gi;
+  /(\b(?:password|passphrase|login|pass|pw|token|secret|api key)(?: (?:for|of)(?: [\w@.'-]{1,60}){1,5}| \([^()\r\n]{1,60}\))\*{0,2}:\*{0,2}[ \t]+)\S[^\r\n]*/gi;
 
 /** The content of a QEMU secret object. */
 const secretObjectPattern = /(\bsecret,(?:(?!secret,)\S){0,500}?\bdata=)[^\s,]+/gi;
@@ -40,7 +40,7 @@ const restOfValuePattern = /\[redacted\][,;&"'](?![\w.-]{1,100}[=:])[^\s"'}\])]\
 const tableRowPattern = /^(\|[ *]*((?:[\w.-]+ )*[\w.-]+)[ *]*\|)[^|\n]+\|[ \t]*$/gm;
 
 /** The header, the rule and the rows of a Markdown table. */
-const tablePattern = /^(\|[^\n]*\n)(\|[ \t:|-]+\r?\n)((?:\|[^\n]*\n?)+)/gm;
+const tablePattern = /^([^|\n]*\|[^\n]*\n)([ \t:-]*\|[ \t:|-]+\r?\n)((?:[^|\n]*\|[^\n]*\n?)+)/gm;
 
 /** Password hashes and the aggregator's own API keys. */
 const secretPatterns = /\$(?:1|2[aby]|5|6|y)\$[\w./$=-]{8,}|\bpbx_[a-z0-9]{12}_[\w-]{10,}/g;

@@ -112,6 +112,20 @@ describeOnEngines('the migration of stored logs', (stores) => {
     );
   });
 
+  it("redacts the notes in a request's copy of its guest", async () => {
+    const snapshotWith = (value: string) =>
+      JSON.stringify({ config: { description: `PSK: ${value}`, cores: '2' } });
+    const { db } = await upgrade(async (store) => {
+      await sql`insert into deletion_requests
+        (cluster, vmid, node, kind, state, requested_by, created_at_ms, updated_at_ms, expires_at_ms, snapshot_json)
+        values ('lab', 100, 'pve1', 'qemu', 'pending', 'mira', 1, 1, 2, ${snapshotWith(secret)})`.execute(
+        store.db,
+      );
+    });
+    const rows = await db.selectFrom('deletion_requests').select('snapshot_json').execute();
+    assert.deepEqual(rows, [{ snapshot_json: snapshotWith('[redacted]') }]);
+  });
+
   it('keeps the journal valid, and lists its entries without command lines', async () => {
     let before: unknown;
     const { audit } = await upgrade(async (store) => {

@@ -12,7 +12,7 @@ const tables: Readonly<Record<string, readonly [key: readonly string[], columns:
   alarm_rule_states: [['cluster'], ['state_json']],
   backup_inventories: [['subject'], ['value_json']],
   deletion_history: [['request_id', 'seq'], ['note']],
-  deletion_requests: [['id'], ['error', 'warning', 'volumes_json']],
+  deletion_requests: [['id'], ['error', 'warning', 'volumes_json', 'snapshot_json', 'target_json']],
   guest_backups: [
     ['cluster', 'vmid'],
     ['record_json', 'inspection_json'],
