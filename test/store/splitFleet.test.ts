@@ -63,7 +63,8 @@ describe('a fleet that is split between two aggregators on one PostgreSQL', () =
       ({ code }) => code === exitCodeByState.critical,
     );
     const { code, stdout } = await status(west);
-    assert.equal(code, exitCodeByState.ok, stdout);
+    // Its guests have no backup, which is a warning once that has been checked.
+    assert.ok(code === exitCodeByState.ok || code === exitCodeByState.warning, stdout);
     assert.match(stdout, /\beast\b/);
   });
 });
