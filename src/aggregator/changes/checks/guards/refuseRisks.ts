@@ -30,6 +30,7 @@ export function requireAcceptedRisks(
     throw new ChangeRejectedError(409, refusal.code, joinSentences(refusal.message, consequence));
 }
 
-function describeRisks(risks: readonly Finding[]): string {
+/** Joins the explanations of risks. */
+export function describeRisks(risks: readonly Finding[]): string {
   return joinSentences(...new Set(risks.map(({ explanation, value }) => explanation ?? value)));
 }

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import type { Disposable } from '../../../../base/lifecycle.ts';
-import { joinSentences } from '../../../../base/text.ts';
 import { explanationsOf } from '../../../../contract/operate/findingCatalog.ts';
 import type { OperationName } from '../../../../contract/operate/operations.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';
@@ -16,6 +15,7 @@ import { toRiskFinding } from '../../checks/findings/outageRiskFindings.ts';
 import { guardMessages } from '../../checks/guards/guardMessages.ts';
 import { claimOutage, type OutageDecision, outageOf } from '../../checks/guards/nodes/outageGuard.ts';
 import { outageMessages } from '../../checks/guards/nodes/outageMessages.ts';
+import { describeRisks } from '../../checks/guards/refuseRisks.ts';
 import type { ChangeResult } from '../../execution/changeResult.ts';
 import { finishItem, runAudited } from '../../execution/runs/auditedItem.ts';
 import type { RunControl } from '../../execution/runs/runEngine.ts';
@@ -110,13 +110,7 @@ export async function executeOperationStep(
   const risks = accepted.map(({ risk, explanation }) => ({ kind: risk, text: explanation, accepted: true }));
   const unchecked = explanationsOf(checkResult.cautions.filter(({ risk }) => risk === undefined));
   const remarks = [
-    ...(accepted.length === 0
-      ? []
-      : [
-          guardMessages.risksAccepted({
-            risks: joinSentences(...new Set(accepted.map(({ value }) => `${value}.`))),
-          }),
-        ]),
+    ...(accepted.length === 0 ? [] : [guardMessages.risksAccepted({ risks: describeRisks(accepted) })]),
     ...unchecked,
   ];
   const auditFields = {

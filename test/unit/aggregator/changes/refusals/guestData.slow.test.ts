@@ -111,7 +111,7 @@ const manage =
   (site) =>
     site.responseEdits.set('haResources', () => [{ sid: 'vm:100', type: 'vm', state }]);
 const editBackups = (fields: object) => editRows('storageContent', () => fields);
-const onZfs = setOption(103, 'mp0', 'local-zfs:subvol-103-disk-1,mp=/data,size=1G');
+const onZfs = setOption(103, 'mp0', 'local-zfs:subvol-103-disk-1,mp=/data,size=1G,backup=1');
 
 describeRefusals<typeof deletionRequestRules & typeof deletionRules>('deleting a guest', {
   guestProtected: {
