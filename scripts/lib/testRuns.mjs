@@ -100,7 +100,7 @@ export const testRuns = {
   landing: {
     suites: suitesExcept(['pve', 'pve-simulated', 'smoke', 'oldest', 'netbox']),
     slowFiles: [...safetyFiles, ...mainFeatureFiles],
-    turns: 3,
+    turns: 6,
     omittedFiles: deferredFiles,
     omittedComponents: ['other-browsers'],
     takesSamples: true,

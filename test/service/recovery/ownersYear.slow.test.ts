@@ -17,7 +17,7 @@ describe('a year of an owner who follows all advice', function () {
   const seedsWithLosses = [11, 13, 21, 46, 107, 115, 146, 182];
   // In these, a remedy would change nothing, or a plan would give the wrong reason.
   const otherSeeds = [126, 145, 164, 7078, 7091, 7120, 7198];
-  for (const seed of [...sampleOf(seedsWithLosses, 3), ...sampleOf(otherSeeds, 4)])
+  for (const seed of [...sampleOf(seedsWithLosses, 8), ...sampleOf(otherSeeds, 7)])
     it(`breaks none of the kept rules (seed ${seed})`, async () => {
       const { story } = await liveYear(seed, { omitsClones: true });
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

@@ -4,6 +4,7 @@ import { enableWrites } from '../alarmLifecycle/contradictions.ts';
 import { perform, type Step } from '../alarmLifecycle/scenario.ts';
 import { jumpMs } from '../alarmLifecycle/site.ts';
 import { messagePattern } from '../messagePattern.ts';
+import { sampleOf } from '../testRun.ts';
 import { RefusalSite } from './refusalSite.ts';
 import type { Answer, RefusalScenario, RefusalScenarios } from './scenario.ts';
 import { degradedReaders, failedReads, filteringTokens, omittedFields } from './withholdings.ts';
@@ -48,7 +49,7 @@ async function checkHazard(scenario: RefusalScenario, hazard: Step, isFirst: boo
       ...(await filteringTokens(site)),
     ];
     const permittedWith: string[] = [];
-    for (const [title, apply] of withholdings) {
+    for (const [title, apply] of sampleOf(withholdings, 5)) {
       const restore = apply();
       const fault = await findFault(site, scenario, /^token without| forbidden$/.test(title));
       restore();

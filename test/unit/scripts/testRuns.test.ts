@@ -36,9 +36,9 @@ describe('the test runs', () => {
 
   const filesOf = (run: 'safety' | 'landing', rotation = 0): string[] =>
     testRuns[run].suites.flatMap((suite) => selectFiles(`test/${suite}`, run, rotation));
-  const landings = [40, 41, 42].map((rotation) => filesOf('landing', rotation));
+  const landings = [40, 41, 42, 43, 44, 45].map((rotation) => filesOf('landing', rotation));
 
-  it('reach every file that is not omitted in three consecutive landings, but not in one', () => {
+  it('reach every file that is not omitted in six consecutive landings, but not in one', () => {
     const { suites, omittedFiles } = testRuns.landing;
     const files = suites
       .flatMap((suite) => selectFiles(`test/${suite}`, 'all'))

@@ -38,7 +38,7 @@ function withEarlierRecovery(times: DetectionTimes, leadSeconds: number): Detect
 }
 
 describe('an aggregator that nobody asks', () => {
-  for (const [kind, scenario] of sampleOf(scenarios, 4))
+  for (const [kind, scenario] of sampleOf(scenarios, 7))
     it(`reports ${kind} and its end at most half a round later than recorded`, async () => {
       if (isRecording) {
         recorded[kind] = await measureDetection(kind, scenario);

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { sampleOf } from '../../../../support/testRun.ts';
+import { rotation } from '../../../../support/testRun.ts';
 import { newTally, walk } from '../../../../support/vmidSequences/walk.ts';
 import { variants } from '../../../../support/vmidSequences/world.ts';
 
 describe('every sequence of events under one VMID', function () {
   this.timeout(300_000);
-  const longerVariants = sampleOf(variants, variants.length);
+  const length = rotation === null ? 5 : 4;
   for (const variant of variants) {
-    const length = longerVariants.includes(variant) ? 5 : 4;
     it(`neither counts nor frees another guest's backup in ${length} events for ${JSON.stringify(variant)}`, async () => {
       const tally = newTally();
       await walk(variant, length, tally);
