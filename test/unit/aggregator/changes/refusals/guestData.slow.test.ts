@@ -92,7 +92,10 @@ function executing(target: Target, ...steps: Step[]) {
   const approval = approving(target, steps);
   return {
     ...approval,
-    stage: [approval.stage, succeed(approval.attempt)],
+    stage: [
+      approval.stage,
+      succeed(post('/1/approve', (site) => ({ ...target(site), accept_risks: ['data_loss'] }))),
+    ],
     attempt: post('/1/execute', target),
   };
 }
@@ -111,7 +114,7 @@ const manage =
   (site) =>
     site.responseEdits.set('haResources', () => [{ sid: 'vm:100', type: 'vm', state }]);
 const editBackups = (fields: object) => editRows('storageContent', () => fields);
-const onZfs = setOption(103, 'mp0', 'local-zfs:subvol-103-disk-1,mp=/data,size=1G,backup=1');
+const onZfs = setOption(103, 'mp0', 'local-zfs:subvol-103-disk-1,mp=/data,size=1G');
 
 describeRefusals<typeof deletionRequestRules & typeof deletionRules>('deleting a guest', {
   guestProtected: {
