@@ -1,6 +1,7 @@
 import { parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import type { JournalEntry, PastBoot, SimNode } from '../world/model.ts';
+import { isAtLeast } from '../world/release.ts';
 import { get, integerParameter, nodeFromPath, type Route, type RouteReply, reply } from './route.ts';
 
 /** The route for a node's system journal. It follows the responses of Proxmox's reader, version 1.4.0. */
@@ -22,7 +23,7 @@ export const journalRoutes: readonly Route[] = [
     const { query, view } = context;
     const node = nodeFromPath(context);
     const priority = query.get('priority');
-    if (priority !== null && view.cluster.release.name !== '9.2')
+    if (priority !== null && !isAtLeast(view.cluster.release, '9.2'))
       throw parameterError({
         priority: 'property is not defined in schema and the schema does not allow additional properties',
       });

@@ -1,5 +1,5 @@
 /** The Proxmox VE versions that can be simulated. */
-export const releaseNames = ['8.3', '8.4', '9.1', '9.2'] as const;
+export const releaseNames = ['8.3', '8.4', '9.1', '9.2', '9.3'] as const;
 
 export type ReleaseName = (typeof releaseNames)[number];
 
@@ -88,9 +88,28 @@ const releases: Readonly<Record<ReleaseName, Release>> = {
     kernel: '6.17.13-4-pve',
     qemu: '10.2.1',
   },
+  '9.3': {
+    name: '9.3',
+    version: '9.3.1',
+    repoid: 'ca3bcb0f76d464d3',
+    hasMessageInErrorBody: true,
+    haRules: true,
+    hasFencingStatus: true,
+    hasHostMemoryStats: true,
+    hasNetworkResources: true,
+    namesCloneTarget: true,
+    tokenTerminals: ['node', 'guest'],
+    kernel: '6.17.13-4-pve',
+    qemu: '10.2.1',
+  },
 };
 
 /** Returns the version numbers and API features of a release. */
 export function releaseOf(name: ReleaseName): Release {
   return releases[name];
+}
+
+/** Whether a release has what another one introduced. */
+export function isAtLeast(release: Release, name: ReleaseName): boolean {
+  return releaseNames.indexOf(release.name) >= releaseNames.indexOf(name);
 }

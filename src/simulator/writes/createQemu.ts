@@ -1,6 +1,7 @@
 import { text } from '../parameters.ts';
 import { disksOf } from '../world/guestDisks.ts';
 import { newUuid } from '../world/guestLifecycle.ts';
+import { isAtLeast } from '../world/release.ts';
 import { defaultBootOrder, formatBootOrder } from './bootOrder.ts';
 import { requireGuestPrivilege } from './configPrivileges.ts';
 import { qemuConfigRules } from './configRules.ts';
@@ -25,7 +26,7 @@ function createQemu(context: WriteContext): string {
   const { params, view } = context;
   const vmid = Number(params.vmid);
   requireQuorum(context);
-  if (params.start === '1' && view.cluster.release.name === '9.2')
+  if (params.start === '1' && isAtLeast(view.cluster.release, '9.2'))
     requireGuestPrivilege(context, { vmid, pool: params.pool ?? null }, ['VM.PowerMgmt']);
   checkCreation(context, vmid);
   const settings = settingsOf(params);
