@@ -69,6 +69,29 @@ describe('the originals on a host that returns', function () {
     assert.ok((await returnAndMeasure(100)) <= 60_000);
   });
 
+  it('are stopped within a minute if they ignore the shutdown', async () => {
+    await loseSingleHost();
+    await recover(site, toSpare);
+    site.guest(100).config.set('acpi', '0');
+    site.guest(100).config.delete('agent');
+    assert.ok((await returnAndMeasure(100)) <= 60_000);
+    assert.deepEqual(stateOf(100), ['stopped', false]);
+  });
+
+  it('are turned off once a long backup has released them', async () => {
+    await loseSingleHost();
+    await recover(site, toSpare);
+    await site.stop();
+    await setPower(site, true, site.nodes, 120_000);
+    site.guest(100).lock = 'backup';
+    await site.start();
+    await site.run(900_000);
+    site.guest(100).lock = null;
+    await site.refresh();
+    await site.run(60_000);
+    assert.deepEqual(stateOf(100), ['stopped', false]);
+  });
+
   it('are turned off on a node that rejoins its cluster', async () => {
     site = new Site({ nodes: 3, guests: 3, ha: 0, storage: 'local-zfs' });
     await watchSite(site);

@@ -80,7 +80,8 @@ export class OwnedSite extends Site {
       endpoints: { cluster: string; allow_writes: boolean }[];
     }>('GET', '/intent/settings');
     const own = settings.endpoints.find(({ cluster }) => cluster === name);
-    return settings.netbox_to_proxmox_enabled && own?.allow_writes === true;
+    const mayOperate = this.shell(name).hasGranted('VM.PowerMgmt');
+    return settings.netbox_to_proxmox_enabled && own?.allow_writes === true && mayOperate;
   }
 
   cluster(name: string): SimulatedCluster {

@@ -12,6 +12,8 @@ export interface IntentActor {
   readonly keyIssuer: string | null;
   /** All actors who could know the key, through any chain of issued keys. */
   readonly keyIssuers: readonly string[];
+  /** Set if its steps end a harm that grows with time, and so must not wait long for a guest. */
+  readonly isUrgent?: boolean;
   /** For a step of an approved request: who has approved it, and with it the removal of its test copy. */
   readonly approver?: IntentActor;
   /** The result of `authorize` for this actor and cluster. */

@@ -52,6 +52,8 @@ export interface CallContext {
   readonly api: ClusterApi;
   /** Identifies the step among all runs, and stays the same after a restart. */
   readonly stepId: string;
+  /** Whether the step must not wait long for a guest. */
+  readonly isUrgent?: boolean | undefined;
   /** Reserves a free VMID until the step ends. */
   reserveVmid(requested?: number): Promise<number>;
   /** Stores what was decided for the call, where other steps and a recovery can read it. */

@@ -230,7 +230,7 @@ async function send(
   }: ParsedStep & { readonly stepId: string; readonly unchecked: readonly string[] },
   subject: Subject,
   decision: OutageDecision | undefined,
-  { clock, taskRunner, vmids, listLease }: StepOptions,
+  { actor, clock, taskRunner, vmids, listLease }: StepOptions,
   context: TaskContext,
   saveRecord: (record: SentRecord) => Promise<void>,
 ): Promise<ChangeResult> {
@@ -253,7 +253,13 @@ async function send(
   };
   const buildCall = async (): Promise<OperationCall> => {
     try {
-      return await operation.call(subject, options, { api: cluster.api, stepId, reserveVmid, saveChoice });
+      return await operation.call(subject, options, {
+        api: cluster.api,
+        stepId,
+        isUrgent: actor.isUrgent,
+        reserveVmid,
+        saveChoice,
+      });
     } catch (error) {
       throw error instanceof HttpFailure ? new UnbuiltCallError(error.message) : error;
     }

@@ -280,7 +280,7 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
   keepsOriginalsOff: informs(
     'Originals',
     'Turned off when {place} returns',
-    'If {place} returns with write access on, Proxbox shuts down the originals of the running copies once, and turns off their Start at boot.',
+    'If {place} returns with write access on and a token that may operate its guests, Proxbox shuts down the originals of the running copies once, and turns off their Start at boot.',
   ),
   originalStartsAtBoot: weakens(
     'Original',

@@ -47,7 +47,7 @@ export class OriginalShutdownService {
     const records = collector.records(cluster.key);
     if (records === null) return;
     const ordered = originals.filter(hasOpenOrder);
-    const reachable = ordered.filter(({ vmid }) => isHostResponding(records, vmid));
+    const reachable = ordered.filter(({ vmid }) => canBeChanged(records, vmid));
     for (const original of ordered.filter((each) => !reachable.includes(each))) await this.#suspend(original);
     if (reachable.length === 0) return;
     const isReadOnly = writeBlocker(await intent.settings(), cluster) !== null;
@@ -69,7 +69,7 @@ export class OriginalShutdownService {
       await this.#turnOff(cluster, uuid, group);
   }
 
-  /** The time and the attempts of an order start anew if its host fails again. */
+  /** The time and the attempts of an order start anew if its host fails again, or a backup locks its guest. */
   async #suspend(original: OrderedOriginal): Promise<void> {
     const { intent, store } = this.#options;
     const { respondedAtMs, runUuids } = original.keepOff;
@@ -119,7 +119,9 @@ export class OriginalShutdownService {
       });
     // Another aggregator may have been faster.
     if (!(await store.recoveries.changeOrders(recoveryUuid, changes))) return;
-    const actor = internalActor(automaticActorName, `recovery/${recoveryUuid}`, cluster.key);
+    const actor = internalActor(automaticActorName, `recovery/${recoveryUuid}`, cluster.key, {
+      isUrgent: true,
+    });
     await intent.operate.start(cluster, actor, { runUuid, steps, concurrency });
   }
 }
@@ -129,10 +131,12 @@ function hasOpenOrder(original: RecoveredGuest): original is OrderedOriginal {
 }
 
 /** Without quorum, a host starts no guest and accepts no change. A cluster that lacks the original has no need for its order. */
-function isHostResponding(records: FleetRecords, vmid: number): boolean {
+function canBeChanged(records: FleetRecords, vmid: number): boolean {
   if (clusterProblem(records) !== null || records.clusters[0]?.quorum.state === 'notQuorate') return false;
   const guest = records.guests.find((other) => other.vmid === vmid);
+  if (guest === undefined) return true;
   return (
-    guest === undefined || records.nodes.some(({ name, online }) => name === guest.node && online === true)
+    guest.lock !== 'backup' &&
+    records.nodes.some(({ name, online }) => name === guest.node && online === true)
   );
 }

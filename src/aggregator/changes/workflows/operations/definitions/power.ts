@@ -31,6 +31,9 @@ const haCommandDelaySeconds = 20;
 /** The shutdown timeout that a node uses for its guests. The API's default for HA guests is only 60s. */
 const haShutdownTimeoutSeconds = 180;
 
+/** A guest that is still booting ignores the request, and Proxmox would wait for a minute. */
+const urgentShutdownTimeoutSeconds = 20;
+
 /** How long a container's reboot waits for its shutdown. */
 const containerRebootTimeoutSeconds = 60;
 
@@ -177,8 +180,10 @@ export const shutdown = guestOperation(declarations.shutdown, {
       };
     return isStopped(guest) ? null : applicabilityBlocker(declarations.shutdown, guest);
   },
-  extraParams: async (guest, _options, { api }) =>
-    guest.isManaged === true ? { timeout: await readHaShutdownTimeout(guest, api) } : {},
+  async extraParams(guest, _options, { api, isUrgent }) {
+    if (isUrgent) return { timeout: urgentShutdownTimeoutSeconds };
+    return guest.isManaged === true ? { timeout: await readHaShutdownTimeout(guest, api) } : {};
+  },
   findWarning: async (guest, api, sent) =>
     guest.isManaged === true
       ? findReachedTimeout(guest, api, sent, shutdownTaskTypes, await readHaShutdownTimeout(guest, api))
