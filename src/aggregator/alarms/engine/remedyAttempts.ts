@@ -183,6 +183,9 @@ export class RemedyAttempts {
       ),
     );
     const refusal = obstacles.find(({ code }) => code !== 'backup_not_found');
+    // The plan can take a lost copy for a guest that is already back, and would do so again.
+    const lost = this.#collector.records(source)?.clusters[0]?.checks?.lostGuests ?? [];
+    const omitted = lost.filter(({ vmid }) => !open.some((guest) => guest.vmid === vmid));
     this.#set(
       source,
       'recovery',
@@ -190,7 +193,7 @@ export class RemedyAttempts {
         ? null
         : {
             kind: 'recoverGuests',
-            vmids: obstacles.map(({ vmid }) => vmid),
+            vmids: [...obstacles, ...omitted].map(({ vmid }) => vmid),
             canAttach: refusal === undefined && attach.some(({ commands }) => commands.length > 0),
             reason: refusal === undefined ? messages.noBackupFound() : plainText(refusal.message, 600),
           },
