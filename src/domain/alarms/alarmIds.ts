@@ -45,3 +45,9 @@ export function storageOfStartAlarm(id: string): string | null {
     /^guest(?:CannotStart|DiskMissing) \S+ (?:disk|image|script|storage\w+):(\S+)$/.exec(id) ?? [];
   return name ?? null;
 }
+
+/** Returns the storage in the ID of an alarm about its record. `node` is `null` for a shared one. */
+export function storageOfAlarm(id: string): { name: string; node: string | null } {
+  const [, name = '', node = null] = /\/([^/@ ]+)(?:@(\S+))?(?: |$)/.exec(id) ?? [];
+  return { name, node };
+}

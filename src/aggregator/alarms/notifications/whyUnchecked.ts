@@ -1,5 +1,7 @@
 import type { FleetAlarm } from '../../../contract/model/alarms/fleetAlarm.ts';
 import { parseIntendedMark } from '../../../contract/model/alarms/intendedAdvisory.ts';
+import { storageOfAlarm } from '../../../domain/alarms/alarmIds.ts';
+import { propertiesOf } from '../../../domain/alarms/alarmKinds.ts';
 import type { BackupReader } from '../../collect/backups/backupReader.ts';
 import type { IncidentEvent } from '../../store/records/incident.ts';
 
@@ -11,8 +13,10 @@ export function whyUnchecked(
   const vmids = new Set(guests.map(({ vmid }) => vmid));
   const listed = records.guests.filter(({ vmid }) => vmids.has(vmid));
   if (advisory !== undefined) {
+    const covers = (mark: string): boolean =>
+      mark === kind || (mark === 'noBackup' && propertiesOf(kind).area === 'backups');
     const isMarked =
-      listed.some(({ intended }) => intended?.some((mark) => mark === kind || mark === 'noBackup')) ||
+      listed.some(({ intended }) => intended?.some(covers)) ||
       records.clusters[0]?.intentionallyOff?.some((mark) => {
         const intended = parseIntendedMark(mark);
         return intended?.kind === kind && intended.vmid === null;
@@ -20,7 +24,7 @@ export function whyUnchecked(
     return isMarked ? 'intended' : undefined;
   }
   if (kind === 'storageUnavailable') {
-    const [, name, node = null] = /\/([^/@ ]+)(?:@(\S+))?(?: |$)/.exec(id) ?? [];
+    const { name, node } = storageOfAlarm(id);
     const isListed = records.storages.some(
       (storage) => storage.name === name && (node ?? storage.node) === storage.node,
     );

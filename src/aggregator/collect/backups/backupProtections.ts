@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { parseRows } from '../../../contract/schemas/lenient.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import { type NewestBackup, newestBackupSchema } from './ownership.ts';
 
@@ -24,7 +25,7 @@ const subject = 'protections';
 export async function loadProtections(
   repository: Pick<BackupInventoryRepository, 'load'>,
 ): Promise<BackupProtection[]> {
-  return z.array(protectionSchema).safeParse((await repository.load(subject))?.value).data ?? [];
+  return parseRows(protectionSchema, (await repository.load(subject))?.value).rows;
 }
 
 /** Replaces the protections of all clusters. Rejects if the store fails. */

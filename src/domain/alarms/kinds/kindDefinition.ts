@@ -132,7 +132,7 @@ export interface AlarmKindDefinition extends ProblemDescription {
   readonly harms?: readonly string[];
   /** The alarm reports data that its end does not bring back. */
   readonly reportsLostData?: boolean;
-  /** Its start is the time of the latest loss, and channels are told of each. */
+  /** Each further loss resets the alarm's start time, and is sent to the channels. */
   readonly startsWithEachLoss?: boolean;
   /** The alarm's guests no longer have their VMIDs, which other guests may have now. */
   readonly namesFormerGuests?: boolean;

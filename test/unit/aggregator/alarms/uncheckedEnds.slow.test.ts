@@ -3,7 +3,13 @@ import { intendedMark } from '../../../../src/contract/model/alarms/intendedAdvi
 import { removeGuest } from '../../../../src/simulator/world/guestLifecycle.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
-import { deleteBackups, runBackups, setBackupJob } from '../../../support/alarmLifecycle/steps.ts';
+import {
+  deleteBackups,
+  deleteStorage,
+  runBackups,
+  setBackupJob,
+  setReachable,
+} from '../../../support/alarmLifecycle/steps.ts';
 
 describe('an alarm whose subject is no longer checked', function () {
   this.timeout(120_000);
@@ -37,6 +43,13 @@ describe('an alarm whose subject is no longer checked', function () {
       assert.deepEqual(await reasonsFor('guestCannotStart'), [isRepaired ? 'repaired' : 'stopped']);
     });
   }
+
+  it('ends without an all-clear once its storage is removed', async () => {
+    await perform(site, [setReachable('local-zfs', false)]);
+    await site.run(600_000);
+    await perform(site, [deleteStorage('local-zfs')]);
+    assert.deepEqual(await reasonsFor('storageUnavailable'), ['removed']);
+  });
 
   for (const [fate, reason] of [
     ['is marked as intended', 'intended'],

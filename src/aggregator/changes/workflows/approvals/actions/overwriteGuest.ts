@@ -153,7 +153,7 @@ export const overwriteGuest: GuardedAction = {
     const macs = await chooseOverwriteMacs(backup, vmid, config, probe);
     const storage = target?.backup?.target_storage ?? null;
     const { path, params } = restoreCall(backup, { vmid, node, storage }, !macs.shouldKeep);
-    // Unless the approver was told that it is another guest's backup, Proxmox may refuse it.
+    // Proxmox refuses another guest's backup by default. Only an approval that named this risk lifts that.
     const isMismatchApproved =
       target?.backup?.is_from_different_guest === true && haveOtherUids(backup.config.values, config);
     checkedCalls.set(live, {
