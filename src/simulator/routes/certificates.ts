@@ -16,13 +16,18 @@ export const certificateRoutes: readonly Route[] = [
   ),
 ];
 
-/** Proxmox backdates a new authority by a day. */
+/** Proxmox backdates a new authority by a day, and puts a new UUID into its subject. */
 function authorityRow({ caCertificatePem, reinstalledAtMs }: SimCluster): Record<string, unknown> | null {
   const filename = 'pve-root-ca.pem';
   const row = certificateRow(filename, caCertificatePem);
   return reinstalledAtMs === undefined
     ? row
-    : { filename, ...row, notbefore: Math.floor((reinstalledAtMs - dayMs) / 1000) };
+    : {
+        filename,
+        ...row,
+        subject: `${row?.subject}/OU=${reinstalledAtMs}`,
+        notbefore: Math.floor((reinstalledAtMs - dayMs) / 1000),
+      };
 }
 
 function certificateRow(filename: string, pem: string): Record<string, unknown> | null {

@@ -1,5 +1,6 @@
 import { parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
+import { registrationIn } from '../world/guestUid.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
 import { enumParameter, get, integerParameter, type Route, type RouteContext, reply } from './route.ts';
@@ -59,6 +60,7 @@ export function guestRow(view: ClusterView, guest: SimGuest): GuestRow {
     ...(hasGuestStats(view, guest) ? view.lastBroadcastOf(guest) : null),
   };
   if (guest.pool !== null) row.pool = guest.pool;
+  Object.assign(row, registrationIn(guest.config));
   if (guest.lock !== null) row.lock = guest.lock;
   if (guest.tags.length > 0) row.tags = guest.tags.join(';');
   const sid = sidOf(guest);

@@ -1,6 +1,7 @@
 import { PveError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import { isServiceStopped } from '../world/connectivity.ts';
+import { hasUids, uidFrom } from '../world/guestUid.ts';
 import { managerVersion } from '../world/packages.ts';
 import { qdeviceVotes } from '../world/quorum.ts';
 import { get, type Route, reply } from './route.ts';
@@ -56,6 +57,9 @@ function statusRows(view: ClusterView): Record<string, unknown>[] {
       quorate: (view.node.frozenMembers?.quorate ?? view.quorate) ? 1 : 0,
     });
   }
+  const [first] = rows;
+  if (first !== undefined && hasUids(cluster))
+    first['cluster-id'] = uidFrom(`${cluster.name}/${cluster.caCertificatePem}/${cluster.reinstalledAtMs}`);
   return rows;
 }
 

@@ -1,5 +1,6 @@
 import { disksOf, type GuestDisk, isCloudInit } from './guestDisks.ts';
 import type { GuestType } from './guestType.ts';
+import { register } from './guestUid.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { logTimestamp } from './tasks.ts';
 import { StorageError, storageOf, type Volume } from './volumes.ts';
@@ -19,8 +20,11 @@ export interface NewBackup {
 }
 
 /** Stores a backup under the name that its storage type uses. Throws `StorageError` if the storage is full. */
-export function storeBackup({ volumes }: SimCluster, backup: NewBackup): Volume {
+export function storeBackup(cluster: SimCluster, backup: NewBackup): Volume {
+  const { volumes } = cluster;
   const { guest, node, storage, startedMs, sizeBytes, notes, isProtected } = backup;
+  // The backup's lock is a write of the configuration.
+  register(cluster, guest, startedMs);
   const storageConfig = volumes.storage(storage);
   const isVm = guest.type === 'qemu';
   const isBackupServer = storageConfig?.type === 'pbs';

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { refreshDerivedFields } from './guestConfig.ts';
 import type { GuestType } from './guestType.ts';
+import { register, registrationIn, setRegistration } from './guestUid.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { moveGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
@@ -55,22 +56,25 @@ export function addGuest(cluster: SimCluster, { vmid, type, node, lock, pool, no
     broadcast: null,
   };
   setConfig(cluster, guest, node, []);
+  register(cluster, guest, nowMs);
   cluster.guests.set(vmid, guest);
   moveGuest(cluster, guest, node);
   return guest;
 }
 
-/** Replaces a guest's whole configuration. */
+/** Replaces a guest's whole configuration, except for its `uid`. */
 export function setConfig(
   cluster: SimCluster,
   guest: SimGuest,
   node: string,
   entries: Iterable<readonly [key: string, value: string]>,
 ): void {
+  const registration = registrationIn(guest.config);
   guest.config.clear();
   for (const [key, value] of entries) {
     if (!setFieldBackedKey(guest, key, value)) guest.config.set(key, value);
   }
+  setRegistration(guest.config, registration);
   refreshDerivedFields(guest, cluster.nodes.get(node)?.cores ?? 1);
 }
 

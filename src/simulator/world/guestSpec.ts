@@ -4,6 +4,7 @@ import { broadcastOf } from './broadcast.ts';
 import { refreshDerivedFields } from './guestConfig.ts';
 import { uuidOf } from './guestLifecycle.ts';
 import type { GuestType } from './guestType.ts';
+import { register } from './guestUid.ts';
 import { bootReadBytes, refreshGuest } from './load.ts';
 import type { HaResource, SimCluster, SimGuest } from './model.ts';
 import { formatSize } from './propertyString.ts';
@@ -116,6 +117,7 @@ export function buildGuest(spec: GuestSpec, cluster: SimCluster, random: Random,
   const prefix = guest.template ? 'base' : 'vm';
   const { volid } = addVolume(cluster, guest, storage, spec.node, prefix, 'disk-0', guest.diskBytes);
   for (const [key, value] of defaultConfig(cluster, guest, volid, spec.bridge)) guest.config.set(key, value);
+  register(cluster, guest, guest.createdAtMs);
   if (spec.serial === true) guest.config.set('serial0', 'socket');
   if (spec.cloudInitUser !== undefined) {
     const { volid: drive } = addVolume(cluster, guest, storage, spec.node, 'vm', 'cloudinit', 4 * 1024 ** 2);

@@ -209,6 +209,8 @@ export interface SimSnapshot {
 
 /** One virtual machine or container. */
 export interface SimGuest {
+  /** The `uid` of the backup whose restore has failed, which a retry may still adopt. */
+  pendingUid?: string | undefined;
   readonly vmid: number;
   readonly type: GuestType;
   /** Which guest it really is. A restore keeps this under any VMID, and a clone does not. No route reports it. */
@@ -375,7 +377,7 @@ export interface SimBackupJob {
 /** The complete state of one simulated cluster. */
 export interface SimCluster {
   readonly name: string;
-  readonly release: Release;
+  release: Release;
   /** A single node outside any cluster. */
   readonly standalone: boolean;
   /** Its index among the simulated clusters, which keeps their MAC addresses apart. */

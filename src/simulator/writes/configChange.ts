@@ -10,6 +10,7 @@ import {
   withCurrentSize,
 } from '../world/guestDisks.ts';
 import { fieldBackedKeys, setFieldBackedKey } from '../world/guestLifecycle.ts';
+import { register } from '../world/guestUid.ts';
 import type { SimGuest } from '../world/model.ts';
 import { plugError } from '../world/startError.ts';
 import { formatBootOrder, parseBootOrder } from './bootOrder.ts';
@@ -44,6 +45,7 @@ export function applyChange(
   log: string[],
 ): void {
   const pendingBefore = [...guest.pending];
+  register(context.view.cluster, guest, nowMs);
   try {
     for (const key of change.reverts) dropPending(guest, key);
     // Any change to a stopped VM applies all its pending changes. A container applies only the settings of this call.

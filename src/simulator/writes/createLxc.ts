@@ -1,6 +1,7 @@
 import { flag, number, type Rules, required, text } from '../parameters.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { isDiskKey } from '../world/guestDisks.ts';
+import { hasUids } from '../world/guestUid.ts';
 import { storageOf } from '../world/volumes.ts';
 import { lxcConfigRules } from './configRules.ts';
 import { requireDiskStorage, requireStorage } from './diskWrites.ts';
@@ -69,6 +70,8 @@ function createLxc(context: WriteContext): string {
       for (const { sizeBytes } of volumes)
         task.log.push(`Creating filesystem with ${sizeBytes / 4096} 4k blocks`);
       task.log.push(`extracting archive '${ostemplate}'`);
+      if (hasUids(context.view.cluster))
+        entries.set('meta', `ctime=${Math.floor(context.view.nowMs / 1000)}`);
       return withDefaults(entries, ostemplate, unprivileged, context);
     },
     lastLines: ['Detected container architecture: amd64'],

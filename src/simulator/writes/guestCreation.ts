@@ -23,6 +23,7 @@ import {
 /** Creation parameters for both guest types that are not stored in the configuration. */
 export const creationRules: Rules = {
   vmid: required(vmidRule),
+  'allow-identity-mismatch': flag,
   bwlimit: integer(0),
   force: flag,
   'ha-managed': flag,

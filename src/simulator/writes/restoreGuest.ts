@@ -1,8 +1,9 @@
-import { PveError } from '../pveError.ts';
+import { PveError, parameterError } from '../pveError.ts';
 import { backedUpDisks, extractConfig, parseSavedConfig } from '../world/backups.ts';
 import { diskDefaultKey, disksOf, isCloudInit, markUnused, unusedVolumes } from '../world/guestDisks.ts';
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
+import { adoptUid, hasUids, register, registrationIn } from '../world/guestUid.ts';
 import type { SimGuest } from '../world/model.ts';
 import { formatPropertyString } from '../world/propertyString.ts';
 import { resetJobStates } from '../world/replicas.ts';
@@ -44,6 +45,11 @@ export function restoreGuest(
   const found = cluster.guests.get(vmid);
   const existing =
     params.force === '1' && found?.type === type && view.nodeOf(found) === node ? found : undefined;
+  if (params['allow-identity-mismatch'] !== undefined && !hasUids(cluster))
+    throw parameterError({
+      'allow-identity-mismatch':
+        'property is not defined in schema and the schema does not allow additional properties',
+    });
   requireQuorum(context);
   if (existing === undefined || !context.hasPrivilege(`/vms/${vmid}`, 'VM.Backup'))
     requireAllocatePrivilege(context, vmid, undefined);
@@ -59,9 +65,11 @@ export function restoreGuest(
   else requireUnlocked(context, existing);
   if (type === 'lxc' && existing !== undefined) requireOverwritable(existing, errorPrefix);
 
+  const ownUid = existing && registrationIn(existing.config)?.uid;
   const guest =
     existing ?? addGuest(cluster, { vmid, type, node, lock: 'create', pool: null, nowMs: view.nowMs });
   guest.lock = 'create';
+  register(cluster, guest, view.nowMs);
   const restore = new Restore(context, guest, node, storage);
   const bytes = cluster.volumes.find(node, volid)?.sizeBytes ?? 0;
   const stage = (fraction: number, step: (nowMs: number, log: string[]) => void) => ({
@@ -92,14 +100,15 @@ export function restoreGuest(
         stage(0.02, () => {
           if (existing !== undefined) requireOverwritable(existing, errorPrefix);
           restore.readConfig(volid, settings, existing);
+          restore.checkUid(ownUid);
         }),
         stage(0.05, (nowMs) => restore.replaceDisks(nowMs)),
         ...progressStages(bytes),
-        stage(1, (_nowMs, log) => {
+        stage(1, (nowMs, log) => {
           const backup = cluster.volumes.find(node, volid)?.backup;
           if (backup?.damage === 'data') failExtraction(type, volid, log);
           guest.identity = backup?.identity ?? guest.identity;
-          restore.finish();
+          restore.finish(nowMs);
         }),
       ],
     },
@@ -142,6 +151,7 @@ class Restore {
   readonly #allocated: Volume[] = [];
   #config = new Map<string, string>();
   #hasChangedGuest = false;
+  #uidToAdopt: string | undefined;
 
   constructor(context: WriteContext, guest: SimGuest, node: string, storage: string | null) {
     this.#context = context;
@@ -181,6 +191,22 @@ class Restore {
       else if (!isUnique) config.set(key, withHwaddr(value, random));
     }
     this.#config = config;
+  }
+
+  /** Refuses the backup of another guest, unless the call allows it. A guest that had no `uid` may get the backup's. */
+  checkUid(ownUid: string | undefined): void {
+    const { params, view } = this.#context;
+    const guest = this.#guest;
+    const uid = registrationIn(this.#config)?.uid;
+    if (uid === undefined || uid === ownUid) return;
+    if (!hasUids(view.cluster)) this.#config.delete('meta');
+    else if (ownUid === undefined || guest.pendingUid === uid) this.#uidToAdopt = guest.pendingUid = uid;
+    else if (params['allow-identity-mismatch'] !== '1') {
+      const type = guestTypeLabel(guest.type);
+      throw new Error(
+        `backup belongs to another guest: its uid '${uid}' differs from uid '${ownUid}' of the existing ${type} ${guest.vmid} - use 'allow-identity-mismatch' to overwrite the ${type} anyway`,
+      );
+    }
   }
 
   /** With `rootfs`, only the passed mount points are restored. Otherwise, a saved bind mount needs `root@pam`. */
@@ -224,9 +250,12 @@ class Restore {
     if (type === 'lxc') this.#clearGuest('all');
   }
 
-  finish(): void {
+  finish(nowMs: number): void {
     if (this.#guest.type === 'qemu') resetJobStates(this.#context.view.cluster, this.#guest.vmid);
     setConfig(this.#context.view.cluster, this.#guest, this.#node, this.#config);
+    if (this.#uidToAdopt !== undefined && this.#context.params.unique !== '1')
+      adoptUid(this.#context.view.cluster, this.#guest, this.#uidToAdopt, nowMs);
+    this.#guest.pendingUid = undefined;
     this.#guest.lock = null;
   }
 
