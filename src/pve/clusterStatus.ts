@@ -25,6 +25,8 @@ export interface PveClusterStatusRow {
   readonly local: boolean | null;
   readonly online: boolean | null;
   readonly level: string | null;
+  /** Proxmox's random ID of the installation, since version 9.3. It is on the cluster's row, or on that of a standalone node. */
+  readonly installationId?: string;
   /** Not from Proxmox: the aggregator sets it on the cluster row of a status that it has corrected. */
   readonly isCorosyncStopped?: true;
 }
@@ -33,6 +35,7 @@ export interface PveClusterStatusRow {
 export function pveClusterStatusRow(row: RawRow): PveClusterStatusRow | null {
   const type = readText(row.type);
   const name = readText(row.name);
+  const installationId = readText(row['cluster-id']);
   // A node without a name cannot be identified.
   if (type === null || (type === 'node' && name === null)) return null;
   return {
@@ -47,6 +50,7 @@ export function pveClusterStatusRow(row: RawRow): PveClusterStatusRow | null {
     local: readFlag(row.local),
     online: readFlag(row.online),
     level: readText(row.level),
+    ...(installationId !== null && { installationId }),
     ...(row.isCorosyncStopped === true && { isCorosyncStopped: true }),
   };
 }

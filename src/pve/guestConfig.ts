@@ -32,8 +32,15 @@ export interface ParsedGuestConfig {
   readonly name: string | null;
   /** SMBIOS UUID of a VM, in lower case. */
   readonly uuid: string | null;
-  /** When a VM was created, in epoch seconds. A clone or a restored VM keeps the time of its original. */
+  /** When it was created, in epoch seconds. A clone or a restored guest keeps the time of its original. */
   readonly createdAtSeconds: number | null;
+  /**
+   * Proxmox's own ID, since version 9.3. An older guest gets one when its configuration is next written. A restore keeps that
+   * of the guest that it overwrites. A restore to a free VMID takes the backup's, unless it is `unique` or that ID is in use.
+   */
+  readonly uid?: string | undefined;
+  /** When it got that ID in its cluster, in epoch milliseconds. This tells apart the copies in different clusters. */
+  readonly registeredAtMs?: number | undefined;
   readonly disks: readonly GuestDisk[];
   readonly nics: readonly GuestNic[];
   /** The host paths that a container mounts through `lxc.mount.entry`. */
@@ -46,6 +53,8 @@ export function parseGuestConfig(config: RawRow): ParsedGuestConfig {
   for (const [key, value] of Object.entries(config))
     if (key !== 'digest' && ['string', 'number', 'boolean'].includes(typeof value))
       values[key] = String(value);
+  const meta = parsePropertyString(values.meta ?? '').pairs;
+  const uid = meta.get('uid');
   return {
     values,
     digest: readText(config.digest),
@@ -54,7 +63,8 @@ export function parseGuestConfig(config: RawRow): ParsedGuestConfig {
       parsePropertyString(values.smbios1 ?? '')
         .pairs.get('uuid')
         ?.toLowerCase() ?? null,
-    createdAtSeconds: readNumber(parsePropertyString(values.meta ?? '').pairs.get('ctime')),
+    createdAtSeconds: readNumber(meta.get('ctime')),
+    ...(uid !== undefined && { uid, registeredAtMs: readNumber(meta.get('rtime')) ?? undefined }),
     disks: parseDisks(values),
     nics: parseNics(values),
     rawMounts: parseRawMounts(config.lxc) ?? [],

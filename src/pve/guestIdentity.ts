@@ -1,14 +1,16 @@
 import * as z from 'zod';
-import { parsePropertyString } from '../base/propertyString.ts';
-import type { ParsedGuestConfig } from './guestConfig.ts';
+import { type ParsedGuestConfig, parseGuestConfig } from './guestConfig.ts';
 import type { RawRow } from './values.ts';
 
 /** Tells guests apart that had the same VMID at different times or in different clusters. */
 
 /** The settings that a backup and a restore keep. The generation ID is not one of them. */
-export interface GuestIdentity extends Pick<ParsedGuestConfig, 'name' | 'uuid' | 'createdAtSeconds'> {
+export interface GuestIdentity
+  extends Pick<ParsedGuestConfig, 'name' | 'uuid' | 'createdAtSeconds' | 'uid' | 'registeredAtMs'> {
   readonly macs: readonly string[];
 }
+
+type UidFields = Pick<GuestIdentity, 'uid' | 'registeredAtMs'>;
 
 /** Parses a stored identity. */
 export const guestIdentitySchema = z.object({
@@ -16,16 +18,32 @@ export const guestIdentitySchema = z.object({
   uuid: z.string().nullable(),
   createdAtSeconds: z.number().nullable(),
   macs: z.array(z.string()).readonly(),
+  uid: z.string().optional(),
+  registeredAtMs: z.number().optional(),
 });
 
 /** Extracts the identity from a configuration. */
-export function toGuestIdentity({ name, uuid, createdAtSeconds, nics }: ParsedGuestConfig): GuestIdentity {
-  return { name, uuid, createdAtSeconds, macs: nics.flatMap(({ mac }) => mac ?? []) };
+export function toGuestIdentity(config: ParsedGuestConfig): GuestIdentity {
+  const { name, uuid, createdAtSeconds, nics } = config;
+  return { name, uuid, createdAtSeconds, macs: nics.flatMap(({ mac }) => mac ?? []), ...uidFieldsOf(config) };
+}
+
+/** Returns the `uid` of a guest with its time, or no field if it has none. */
+export function uidFieldsOf({ uid, registeredAtMs }: UidFields): UidFields {
+  return uid === undefined ? {} : { uid, ...(registeredAtMs !== undefined && { registeredAtMs }) };
+}
+
+/** Returns an identity as a version before 9.3 would show it. */
+export function withoutUid(identity: GuestIdentity): GuestIdentity {
+  const { name, uuid, createdAtSeconds, macs } = identity;
+  return identity.uid === undefined ? identity : { name, uuid, createdAtSeconds, macs };
 }
 
 /**
  * Compares two identities. `similar`: only the generated IDs differ, as after a restore with `unique`, or between two
- * clones of a template with the same name. `plausible`: nothing differs, but there is no UUID to prove it.
+ * clones of a template with the same name. `plausible`: nothing differs, but there is no UUID or `uid` to prove it.
+ *
+ * Another `uid` proves nothing here, because a copy that is restored beside its original gets one.
  */
 export function compareIdentities(
   a: GuestIdentity,
@@ -37,6 +55,8 @@ export function compareIdentities(
   const hasSameName = a.name === null || b.name === null || a.name === b.name;
   const withOtherIds = hasSameName ? 'similar' : 'different';
   if (a.uuid !== null && b.uuid !== null) return a.uuid === b.uuid ? 'same' : withOtherIds;
+  // An overwrite keeps the `uid`, but changes the UUID of a VM, and empties it if it fails.
+  if (a.uid !== undefined && a.uid === b.uid && !isEmptied(a) && !isEmptied(b)) return 'same';
   if (a.macs.length === 0 || b.macs.length === 0) return hasSameName ? 'plausible' : 'different';
   return a.macs.some((mac) => b.macs.includes(mac)) ? 'plausible' : withOtherIds;
 }
@@ -46,7 +66,7 @@ export function generatedIdsOf({ uuid, macs }: GuestIdentity): string[] {
   return (uuid === null ? macs : [uuid]).map((id) => id.toLowerCase());
 }
 
-/** Whether this is what a failed restore leaves of a VM: a configuration without disks, a name or any ID. */
+/** Whether this is what a failed restore leaves of a VM: a configuration without disks, a name or any ID but its `uid`. */
 export function isEmptied({ name, uuid, createdAtSeconds, macs }: GuestIdentity): boolean {
   return name === null && uuid === null && createdAtSeconds === null && macs.length === 0;
 }
@@ -62,8 +82,14 @@ export function haveSameIds(a: GuestIdentity, b: GuestIdentity): boolean {
   return match === 'same' || (match === 'plausible' && a.macs.some((mac) => b.macs.includes(mac)));
 }
 
-/** Whether two configurations both have a `uid`, which Proxmox VE gives its guests since 9.2.33, and those differ. */
-export function haveOtherUids(a: RawRow, b: RawRow): boolean {
-  const [first, second] = [a, b].map(({ meta }) => parsePropertyString(String(meta ?? '')).pairs.get('uid'));
-  return first !== undefined && second !== undefined && first !== second;
+/** Whether both guests have a `uid`, and those differ. One may still be a restored copy of the other. */
+export function haveOtherUids(a: UidFields, b: UidFields): boolean {
+  return a.uid !== undefined && b.uid !== undefined && a.uid !== b.uid;
+}
+
+/** Whether two configurations under one VMID are of different guests. An upgrade adds a `uid` to the same guest. */
+export function wasReplaced(before: RawRow, after: RawRow): boolean {
+  const a = parseGuestConfig({ meta: before.meta });
+  const b = parseGuestConfig({ meta: after.meta });
+  return a.createdAtSeconds !== b.createdAtSeconds || haveOtherUids(a, b);
 }

@@ -16,6 +16,8 @@ export function parseJoinNodes(data: unknown): readonly z.infer<typeof pveJoinNo
 const pveCertificateFile = z.object({
   filename: z.string(),
   pem: pveText,
+  /** That of a cluster's CA has a UUID, and stays when the CA is renewed. */
+  subject: pveText,
   /** SHA-256. */
   fingerprint: pveText,
   /** The start and the end of its validity, in epoch seconds. */

@@ -394,18 +394,21 @@ interface SiteOptions {
   readonly certificates?: string;
   readonly authority?: string | null;
   readonly guests?: string;
+  readonly id?: string;
 }
 
 describe('two sites installed from the same image', () => {
   const nodeFingerprint = (site: string, node: string) => `${site}:${node}`;
   const site = (
     name: string,
-    { certificates = name, authority = name, guests = name }: SiteOptions = {},
+    { certificates = name, authority = name, guests = name, id }: SiteOptions = {},
   ): Promise<FleetRecords> =>
     collectRecords(
       buildResponses((responses) => {
         for (const row of rowsOf(responses['/cluster/resources']))
           if (row.type === 'qemu') row.name = `${guests}-${String(row.vmid)}`;
+        for (const row of rowsOf(responses['/cluster/status']))
+          if (row.type === 'cluster') row['cluster-id'] = id;
         responses['/nodes'] = ['n1', 'n2', 'n3'].map((node) => ({
           node,
           ssl_fingerprint: nodeFingerprint(certificates, node),
@@ -445,6 +448,13 @@ describe('two sites installed from the same image', () => {
     assert.equal(await isDuplicate(site('north', copied), site('south', copied)), false);
     const empty = site('south', copied).then((records) => ({ ...records, guests: [] }));
     assert.equal(await isDuplicate(site('north', copied), empty), false);
+  });
+
+  it('are told apart by their IDs instead of their certificates, if both have one', async () => {
+    assert.equal(await isDuplicate(site('north', { id: 'a' }), site('north', { id: 'b' })), false);
+    const renewed = site('south', { id: 'a', guests: 'north' });
+    assert.equal(await isDuplicate(site('north', { id: 'a' }), renewed), true);
+    assert.equal(await isDuplicate(site('north', { id: 'a' }), site('south', { id: 'a' })), false);
   });
 
   it('are the same cluster when certificates, nodes and guests are equal', async () => {

@@ -128,12 +128,12 @@ export const guestPayloadSchema = lazyStrictObject(() => ({
   identity: z
     .string()
     .regex(
-      /^(?:any|uuid=[\w-]{1,64}|mac=(?:[\dA-Fa-f]{2}:){5}[\dA-Fa-f]{2}|name=[\w.-]{0,253})$/,
+      /^(?:any|uid=[a-z2-7]{20}|uuid=[\w-]{1,64}|mac=(?:[\dA-Fa-f]{2}:){5}[\dA-Fa-f]{2}|name=[\w.-]{0,253})$/,
       intentValidationMessages.invalidIdentity(),
     )
     .optional()
     .describe(
-      'Ties the entry to one existing guest, which is never created: `uuid=…`, `mac=…` or `name=…`. An export sets it. With `any`, an `update` changes whichever guest has the VMID.',
+      'Ties the entry to one existing guest, which is never created: `uid=…`, `uuid=…`, `mac=…` or `name=…`. An export sets it. With `any`, an `update` changes whichever guest has the VMID.',
     ),
   netbox_name: z
     .string()

@@ -26,7 +26,7 @@ export const intentValidationMessages = defineMessages('intentValidation', {
   invalidAddress: 'must be an IP address',
   invalidImport:
     'must be a .qcow2, .raw or .vmdk file on a storage with the content type Import, such as local:import/debian-13.qcow2',
-  invalidIdentity: 'must be uuid=…, mac=…, name=… or any',
+  invalidIdentity: 'must be uid=…, uuid=…, mac=…, name=… or any',
   unmanagedWithSettings: 'cannot have other settings if its state is unmanaged',
   sectionMisplaced:
     'HA groups and rules, and then pools and downloads, need the operation ensure, and must follow the guests',

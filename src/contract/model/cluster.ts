@@ -228,6 +228,11 @@ export const clusterSchema = lazyObject(() => ({
   caFingerprint: wireName('authority', lenientText).describe(
     'SHA-256 fingerprint of the cluster CA, which identifies the cluster.',
   ),
+  installationId: z
+    .string()
+    .optional()
+    .catch(undefined)
+    .describe("Proxmox's own ID of the cluster or single host, since version 9.3."),
   missingReadPrivileges: wireName(
     'missingRights',
     z.array(missingPrivilegeSchema).nullable().catch(null).default(null),

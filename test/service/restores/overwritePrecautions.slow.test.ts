@@ -4,7 +4,9 @@ import {
   requestComparisonSchema,
 } from '../../../src/contract/intent/approvalRequest.ts';
 import { riskNotAccepted, risksIn } from '../../../src/contract/operate/risks.ts';
+import { registrationIn, setRegistration } from '../../../src/simulator/world/guestUid.ts';
 import type { SimCluster } from '../../../src/simulator/world/model.ts';
+import { releaseOf } from '../../../src/simulator/world/release.ts';
 import { parseResponse } from '../../support/parseResponse.ts';
 import { putBackup, putGuest } from '../../support/putGuest.ts';
 import { eventually } from '../harness.ts';
@@ -158,6 +160,30 @@ describe('an overwrite with an unverified backup', () => {
     assert.ok((await post('tom', `/${id}/approve`, target)).text.includes(riskNotAccepted));
     await approveRequest(service, id, { ...target, accept_risks: ['data_loss'] });
   });
+
+  for (const kind of ['qemu', 'lxc'] as const)
+    it(`replaces a ${kind} guest that has another uid only once that loss is named`, async () => {
+      const { release } = world;
+      world.release = releaseOf('9.3');
+      try {
+        const vmid = nextVmid++;
+        const guest = putGuest(world, { vmid, node, type: kind, status: 'stopped', cores: 2 });
+        putBackup(world, vmid);
+        const registration = { uid: 'a'.repeat(20), rtime: Date.now() };
+        setRegistration(guest.config, registration);
+        const { id, target, cores } = await request(kind, vmid);
+        assert.ok((await post('tom', `/${id}/approve`, target)).text.includes(riskNotAccepted));
+        const approved = await approveRequest(service, id, { ...target, accept_risks: ['data_loss'] });
+        const { outcome, message } = await execute({ ...approved, body: target });
+        assert.deepEqual(
+          [outcome, cores(), registrationIn(guest.config)],
+          ['done', '2', registration],
+          message ?? '',
+        );
+      } finally {
+        world.release = release;
+      }
+    });
 
   it('is refused if the room has gone since the approval', async () => {
     const { id, target, cores } = await request('qemu');

@@ -75,7 +75,8 @@ export function look(observer: Observer, world: World, hasPaused: boolean): Obse
     startsSeconds: [(world.tasks[0]?.startMs ?? 0) / 1000],
     caValidFromSeconds: world.installedSeconds - 86_400,
   };
-  const list = { atSeconds, guests, freeVmids, isReadAfter: () => true };
+  const installationId = world.hasUids ? `id-${world.installedSeconds}` : undefined;
+  const list = { atSeconds, guests, freeVmids, installationId, isReadAfter: () => true };
   let ledger = observeVmids(before, {
     tasks,
     list,

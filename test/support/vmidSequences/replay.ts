@@ -4,7 +4,9 @@ import type { ReclaimableSpace } from '../../../src/contract/intent/reclaimableS
 import type { FleetAlarm } from '../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetBackups } from '../../../src/contract/model/storage/backupCoverage.ts';
 import { reinstall } from '../../../src/simulator/world/disasters.ts';
+import { hasUids } from '../../../src/simulator/world/guestUid.ts';
 import type { SimGuest } from '../../../src/simulator/world/model.ts';
+import { releaseOf } from '../../../src/simulator/world/release.ts';
 import type { Volume } from '../../../src/simulator/world/volumes.ts';
 import { guestLives } from '../alarmLifecycle/guestLives.ts';
 import { Site } from '../alarmLifecycle/site.ts';
@@ -41,7 +43,7 @@ export async function replay(
   mode: ReplayMode,
   names: readonly EventName[],
 ): Promise<ReplayResult> {
-  const release = variant.namesClones ? '9.2' : '8.4';
+  const release = variant.uids === 'fromStart' ? '9.3' : variant.namesClones ? '9.2' : '8.4';
   const site = new Site({
     nodes: 1,
     guests: 0,
@@ -99,7 +101,10 @@ async function prepare(site: Site, { kind, datesDisks, success }: Variant) {
     for (const { identity } of site.guests) deleted.delete(identity);
   };
   const restore = (backup: Volume | undefined, params = {}, id = vmid) =>
-    admin.restore(backup?.volid ?? '', id, { ...(state.guests.has(id) && { force: 1 }), ...params });
+    admin.restore(backup?.volid ?? '', id, {
+      ...(state.guests.has(id) && { force: 1, ...(hasUids(state) && { 'allow-identity-mismatch': 1 }) }),
+      ...params,
+    });
   const actions: Record<EventName, () => unknown> = {
     create: () => admin.create(kind, vmid, 'wiki'),
     createLookalike: () => admin.create(kind, vmid, 'wiki').then(disguise),
@@ -143,6 +148,9 @@ async function prepare(site: Site, { kind, datesDisks, success }: Variant) {
       await admin.create(kind, templateVmid, 'wiki');
       site.degrader.current = null;
     },
+    upgrade() {
+      state.release = releaseOf('9.3');
+    },
     backUp: () => admin.backUp(vmid),
     failBackup() {
       const nowMs = site.clock.now();
@@ -159,7 +167,8 @@ async function prepare(site: Site, { kind, datesDisks, success }: Variant) {
       const volid = first.volid.replace(/[^/]+$/, `${new Date(ctime * 1000).toISOString().slice(0, 19)}Z`);
       const config = backup.config
         .replace(/BC:24:11:\w\w/i, 'BC:24:11:FF')
-        .replace(/uuid=\w{4}/, 'uuid=ffff');
+        .replace(/uuid=\w{4}/, 'uuid=ffff')
+        .replace(/\buid=\w{4}/, 'uid=ffff');
       state.volumes.put({ ...first, volid, ctime, backup: { ...backup, config, identity: otherHost } });
       state.revision += 1;
       site.clock.sleep(60_000);

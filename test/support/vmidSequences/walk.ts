@@ -4,7 +4,7 @@ import {
   periodAt,
   VmidTimelines,
 } from '../../../src/aggregator/collect/vmids/vmidTimeline.ts';
-import { type GuestIdentity, generatedIdsOf } from '../../../src/pve/guestIdentity.ts';
+import { type GuestIdentity, generatedIdsOf, haveOtherUids } from '../../../src/pve/guestIdentity.ts';
 import { look, newObserver, type Observer, readLogs } from './observers.ts';
 import {
   apply,
@@ -184,9 +184,12 @@ function judgeFreeing(world: World, observer: Observer, backup: TrueBackup): Out
 
 const idOf = (identity: GuestIdentity): string | undefined => generatedIdsOf(identity)[0];
 
-/** Whether the IDs differ, or the aggregator could read that the VMID changed hands between the two guests' creations. */
+/** Whether the IDs or the `uid` differ, or the aggregator could read that the VMID changed hands between the two guests' creations. */
 function isToldApart(world: World, { breaksSeconds }: Observer, backup: TrueBackup): boolean {
-  const { identity, data } = world.guests.get(vmid) as NonNullable<ReturnType<World['guests']['get']>>;
+  const { identity, data, isRestored } = world.guests.get(vmid) as NonNullable<
+    ReturnType<World['guests']['get']>
+  >;
+  if (!isRestored && haveOtherUids(identity, backup.identity)) return true;
   // A lookalike can get other IDs later, which the history records as an edit.
   const hadFirstIds = world.lookalikes.includes(data);
   const hadIds = (other: TrueBackup) =>

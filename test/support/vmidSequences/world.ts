@@ -1,4 +1,9 @@
-import { type GuestIdentity, generatedIdsOf } from '../../../src/pve/guestIdentity.ts';
+import {
+  type GuestIdentity,
+  generatedIdsOf,
+  uidFieldsOf,
+  withoutUid,
+} from '../../../src/pve/guestIdentity.ts';
 
 /**
  * What happens to VMID 100 on one host, with the truth about every guest and backup. It follows the source of
@@ -20,14 +25,19 @@ export interface Variant {
   readonly datesDisks: boolean;
   /** The status of a task that succeeds. */
   readonly success: string;
+  /** When the host has version 9.3, which gives guests a `uid`. */
+  readonly uids?: 'fromStart' | 'afterUpgrade';
 }
 
-/** Each pair of values occurs in one of them. */
+/** Each pair of the first four values occurs in one of them. */
 export const variants: readonly Variant[] = [
   { kind: 'lxc', namesClones: true, datesDisks: true, success: 'WARNINGS: 1' },
   { kind: 'lxc', namesClones: false, datesDisks: false, success: 'OK' },
   { kind: 'qemu', namesClones: false, datesDisks: true, success: 'WARNINGS: 2' },
   { kind: 'qemu', namesClones: true, datesDisks: false, success: 'OK' },
+  { kind: 'lxc', namesClones: true, datesDisks: false, success: 'OK', uids: 'fromStart' },
+  { kind: 'qemu', namesClones: true, datesDisks: false, success: 'OK', uids: 'fromStart' },
+  { kind: 'lxc', namesClones: true, datesDisks: false, success: 'OK', uids: 'afterUpgrade' },
 ];
 
 export interface TrueGuest {
@@ -36,6 +46,7 @@ export interface TrueGuest {
   readonly identity: GuestIdentity;
   readonly diskSeconds: number;
   readonly isCopiedBack?: boolean;
+  readonly isRestored?: boolean;
 }
 
 export interface TrueBackup extends Pick<TrueGuest, 'data' | 'identity'> {
@@ -59,6 +70,7 @@ export interface TrueTask {
 
 export interface World {
   readonly variant: Variant;
+  readonly hasUids: boolean;
   readonly nowSeconds: number;
   readonly installedSeconds: number;
   readonly guests: ReadonlyMap<number, TrueGuest>;
@@ -83,6 +95,17 @@ function newIds({ variant, nowSeconds }: World, identity: GuestIdentity): GuestI
     macs: [`mac-${nowSeconds}`],
     uuid: variant.kind === 'qemu' ? `uuid-${nowSeconds}` : null,
   };
+}
+
+/** Returns an identity after a write of its configuration, which gives it a `uid` if it has none. */
+function registered(
+  { hasUids, nowSeconds }: World,
+  identity: GuestIdentity,
+  uid = `uid-${nowSeconds}`,
+): GuestIdentity {
+  return hasUids && identity.uid === undefined
+    ? { ...identity, uid, registeredAtMs: nowSeconds * 1000 }
+    : identity;
 }
 
 function withTask(
@@ -130,8 +153,8 @@ const firstIdentity = ({ backups }: World): GuestIdentity => (backups[0] as True
 function add(world: World, how: 'create' | 'clone', isLookalike: boolean): World {
   const { nowSeconds, variant } = world;
   const ids = isLookalike ? firstIdentity(world) : newIds(world, firstIdentity(world));
-  const identity =
-    how === 'create' && variant.kind === 'qemu' ? { ...ids, createdAtSeconds: nowSeconds } : ids;
+  const isDated = how === 'create' && (variant.kind === 'qemu' || world.hasUids);
+  const identity = registered(world, withoutUid(isDated ? { ...ids, createdAtSeconds: nowSeconds } : ids));
   const lookalikes = isLookalike ? [...world.lookalikes, nowSeconds] : world.lookalikes;
   const next = withGuest({ ...world, lookalikes }, vmid, {
     data: nowSeconds,
@@ -163,10 +186,18 @@ function withBackup(
 
 function restore(world: World, backup: TrueBackup | undefined, id: number, isUnique = false): World {
   const { data, identity, name } = backup as TrueBackup;
+  const restored = withoutUid(isUnique ? newIds(world, identity) : identity);
+  const overwritten = uidFieldsOf(world.guests.get(id)?.identity ?? {});
+  const isInUse = [...world.guests.values()].some((other) => other.identity.uid === identity.uid);
   const guest = {
     data,
-    identity: isUnique ? newIds(world, identity) : identity,
+    identity: registered(
+      world,
+      { ...restored, ...overwritten },
+      isUnique || isInUse ? undefined : identity.uid,
+    ),
     diskSeconds: world.nowSeconds,
+    isRestored: true,
   };
   const next = withTask(withGuest(world, id, guest), 'restore', id, `restoring '${name}Z'`);
   if (isUnique)
@@ -181,7 +212,7 @@ const holderOf = ({ guests }: World): TrueGuest => guests.get(vmid) as TrueGuest
 
 function edit(world: World, changes: Partial<GuestIdentity>): World {
   const guest = holderOf(world);
-  return withGuest(world, vmid, { ...guest, identity: { ...guest.identity, ...changes } });
+  return withGuest(world, vmid, { ...guest, identity: registered(world, { ...guest.identity, ...changes }) });
 }
 
 const lose = (world: World): World => ({
@@ -234,12 +265,24 @@ export const events = {
         null,
       ),
   ],
-  backUp: [isTaken, (world) => withBackup(world, vmid, holderOf(world), true)],
+  upgrade: [
+    ({ hasUids, variant }) => !hasUids && variant.uids === 'afterUpgrade',
+    (world) => ({ ...world, hasUids: true }),
+  ],
+  backUp: [
+    isTaken,
+    (before) => {
+      // The backup's lock is a write of the configuration.
+      const world = before.hasUids && holderOf(before).identity.uid === undefined ? edit(before, {}) : before;
+      return withBackup(world, vmid, holderOf(world), true);
+    },
+  ],
   failBackup: [isTaken, (world) => withTask(world, 'vzdump', vmid, 'ERROR', 'job errors')],
   otherHostBacksUp: [
     always,
     (world) => {
-      const identity = { ...newIds({ ...world, nowSeconds: 0 }, firstIdentity(world)) };
+      const other = { ...world, nowSeconds: 0 };
+      const identity = registered(other, withoutUid(newIds(other, firstIdentity(world))));
       return withBackup(world, vmid, { data: otherHostData, identity }, false);
     },
   ],
@@ -251,6 +294,7 @@ export type EventName = keyof typeof events;
 export function firstWorld(variant: Variant): World {
   const empty = {
     variant,
+    hasUids: variant.uids === 'fromStart',
     installedSeconds,
     guests: new Map(),
     backups: [],
@@ -264,8 +308,8 @@ export function firstWorld(variant: Variant): World {
   };
   const booted = withTask({ ...empty, nowSeconds: installedSeconds }, 'startall', null);
   const world = { ...booted, nowSeconds: installedSeconds + 100 * stepSeconds };
-  const createdAtSeconds = variant.kind === 'qemu' ? installedSeconds : null;
-  const identity = newIds(world, { name: 'wiki', createdAtSeconds, uuid: null, macs: [] });
+  const createdAtSeconds = variant.kind === 'qemu' || world.hasUids ? installedSeconds : null;
+  const identity = registered(world, newIds(world, { name: 'wiki', createdAtSeconds, uuid: null, macs: [] }));
   const guest = { data: 1, identity, diskSeconds: installedSeconds + stepSeconds };
   return withBackup(withGuest(world, vmid, guest), vmid, guest, true);
 }

@@ -16,6 +16,7 @@ import {
 import { addressOf } from '../../../domain/hardware/storageHosts.ts';
 import { mapInSlices } from '../../../http/mapInSlices.ts';
 import type { GuestIdentity } from '../../../pve/guestIdentity.ts';
+import { uidFieldsOf } from '../../../pve/guestIdentity.ts';
 import type { BackupInventoryRepository } from '../../store/repositories/backupInventoryRepository.ts';
 import type { StorageConfig } from '../storage/storageSites.ts';
 import { storageConfigSchema } from '../storage/storageSites.ts';
@@ -326,6 +327,7 @@ export function lastIdentityOf({
     uuid: profile?.uuid ?? null,
     createdAtSeconds: profile?.createdAtMs == null ? null : profile.createdAtMs / 1000,
     macs: profile?.networks.flatMap(({ mac }) => mac ?? []) ?? [],
+    ...uidFieldsOf(profile ?? {}),
   };
 }
 

@@ -6,6 +6,7 @@ import { ownName } from '../../../contract/guestName.ts';
 import type { GuestProfile, ProfileDisk } from '../../../contract/model/guests/guestProfile.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
 import { parseGuestHardware } from '../../../pve/guestHardware.ts';
+import { uidFieldsOf } from '../../../pve/guestIdentity.ts';
 import { isUnmappedDevice } from '../../../pve/savedConfig.ts';
 import { type RawRow, readNumber, readText } from '../../../pve/values.ts';
 import type { GuestLocation } from '../guestConfigs/guestQueue.ts';
@@ -80,7 +81,8 @@ export function excludedDisksOf(
 
 /** Extracts the profile from a guest's configuration. */
 export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow, vmid?: number): GuestProfile {
-  const { values, disks: entries, nics, rawMounts, createdAtSeconds, uuid } = parseGuestConfig(config);
+  const parsed = parseGuestConfig(config);
+  const { values, disks: entries, nics, rawMounts, createdAtSeconds, uuid } = parsed;
   const disks = entries.map((disk) => attachedTo(vmid, disk));
   const hardware = parseGuestHardware(kind, config);
   const startup = parsePropertyString(values.startup ?? '');
@@ -134,6 +136,7 @@ export function toGuestProfile(kind: 'qemu' | 'lxc', config: RawRow, vmid?: numb
     isPrivileged: kind === 'lxc' && values.unprivileged !== '1',
     createdAtMs: createdAtSeconds === null ? null : createdAtSeconds * 1000,
     ...(uuid !== null && { uuid }),
+    ...uidFieldsOf(parsed),
   };
 }
 

@@ -178,8 +178,8 @@ function rank({ isReplaced, lastSeenSeconds }: RegisteredGuest): number {
   return isReplaced ? 0 : lastSeenSeconds;
 }
 
-function idsOf({ vmid, identity: { uuid, macs } }: GuestInstance): (string | number)[] {
-  return [vmid, ...macs, ...(uuid === null ? [] : [uuid])];
+function idsOf({ vmid, identity: { uid, uuid, macs } }: GuestInstance): (string | number)[] {
+  return [vmid, ...macs, uuid, uid].filter((id) => id != null);
 }
 
 function haveSameName(a: GuestIdentity, b: GuestIdentity): boolean {

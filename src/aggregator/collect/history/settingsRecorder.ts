@@ -9,6 +9,7 @@ import { activationPrefix } from '../../../contract/model/history.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { ConfigLogLine } from '../../../pve/configLog.ts';
 import { parseGuestConfig } from '../../../pve/guestConfig.ts';
+import { wasReplaced } from '../../../pve/guestIdentity.ts';
 import { isJsonObject } from '../../../pve/values.ts';
 import type { AuditJournal } from '../../store/audit/auditJournal.ts';
 import { clockSkewMs, eventId, type HistoryStore } from '../../store/records/historyStore.ts';
@@ -240,9 +241,8 @@ export class SettingsRecorder implements Disposable {
     // Another aggregator has read a later configuration.
     if (baseline !== null && baseline.readAtMs > readAtMs && baseline.readAtMs < readAtMs + clockSkewMs)
       return postponed;
-    // `meta` has the creation time of a VM, so it differs if the VMID was reused.
     const known =
-      baseline !== null && baseline.settings.meta === settings.meta
+      baseline !== null && !wasReplaced(baseline.settings, settings)
         ? fromStoredSettings(baseline.settings)
         : null;
     const before = known?.settings ?? null;

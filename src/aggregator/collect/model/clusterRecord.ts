@@ -24,6 +24,7 @@ export function buildCluster(
   const flags = quorumFlags(parts);
   const localNode = nodes.find((node) => node.local === true)?.name ?? null;
   const { unlisted, unreadGuestCount = 0 } = context.inventory ?? {};
+  const { installationId } = statusRows.find((row) => row.installationId !== undefined) ?? {};
   const major = context.pveVersion === null ? null : Number.parseInt(context.pveVersion, 10);
   return {
     id: `cluster:${context.key}`,
@@ -51,6 +52,7 @@ export function buildCluster(
     endpoints: [...context.endpoints],
     duplicateOf: context.duplicateOf,
     caFingerprint: context.metadata.certificates?.caFingerprint ?? null,
+    ...(installationId !== undefined && { installationId }),
     missingReadPrivileges:
       context.metadata.missingReadPrivileges === null ? null : [...context.metadata.missingReadPrivileges],
     ...(context.onlyMyGuests && { onlyMyGuests: true }),

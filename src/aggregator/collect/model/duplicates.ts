@@ -37,7 +37,14 @@ export function duplicateCheckKey(records: FleetRecords): string {
   // Proxmox returns nodes in varying order.
   const nodes = records.nodes.map(({ name, sslFingerprint }) => `${name} ${sslFingerprint}`).sort();
   const isReliable = cluster !== undefined && !isMisrouted(cluster);
-  return JSON.stringify([isReliable, cluster?.caFingerprint, urls, nodes, records.guests.length > 0]);
+  return JSON.stringify([
+    isReliable,
+    cluster?.caFingerprint,
+    cluster?.installationId,
+    urls,
+    nodes,
+    records.guests.length > 0,
+  ]);
 }
 
 /** Whether the cluster's addresses may lead to another cluster. */
@@ -63,9 +70,13 @@ export function findDuplicates(clusters: readonly FingerprintedCluster[]): Reado
   return duplicates;
 }
 
-function clusterIdentifiers({ urls, fingerprint: { caFingerprint, nodes } }: FingerprintedCluster): string[] {
+function clusterIdentifiers({
+  urls,
+  fingerprint: { caFingerprint, installationId, nodes },
+}: FingerprintedCluster): string[] {
   return [
     ...urls,
+    ...(installationId === undefined ? [] : [`id ${installationId}`]),
     ...(caFingerprint === null ? [] : [`ca ${caFingerprint}`]),
     ...[...nodes].flatMap(([name, certificate]) =>
       certificate === null ? [] : [`node ${certificate} ${name}`],

@@ -30,6 +30,8 @@ export interface GuestList {
   readonly guests: ReadonlyMap<number, GuestIdentity | null>;
   /** The VMIDs from {@link findAbsentVmids} that are known to be free. The others may only be hidden. */
   readonly freeVmids: ReadonlySet<number>;
+  /** Proxmox's ID of the installation, if it has one. */
+  readonly installationId?: string | undefined;
   /** Whether a guest's identity was read after a time. */
   readonly isReadAfter?: (vmid: number, seconds: number) => boolean;
 }
@@ -41,6 +43,7 @@ export interface LogReach {
   readonly startsSeconds: readonly number[];
   /** The start of the validity of the cluster's CA; `null` unless {@link needsCaAge} and it was read. */
   readonly caValidFromSeconds: number | null;
+  readonly caSubject?: string | undefined;
 }
 
 export interface VmidObservation {
@@ -97,7 +100,7 @@ export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObs
     hasNewEvents = true;
   };
 
-  const installedSeconds = reach && findInstallation(ledger, tasks, reach);
+  const installedSeconds = reach && findInstallation(ledger, tasks, reach, list?.installationId);
   const reinstalled =
     installedSeconds === undefined ? [] : [...guests.keys(), ...(list?.guests.keys() ?? [])];
   const timed = [
@@ -155,6 +158,8 @@ export function observeVmids(ledger: VmidLedger, { tasks, list, reach }: VmidObs
     gaps: deepEqual(gaps, ledger.gaps) ? ledger.gaps : gaps,
     guests,
     ...(list && { listedAtSeconds: list.atSeconds, isListPartial: undefined }),
+    ...(list?.installationId !== undefined && { installationId: list.installationId }),
+    ...(reach?.caSubject !== undefined && { caSubject: reach.caSubject }),
     knownSinceSeconds: ledger.knownSinceSeconds ?? logStartSeconds ?? null,
   };
 }
@@ -176,15 +181,25 @@ function mayHideClones({ knownSinceSeconds }: VmidLedger, { unnamedClones }: Tas
 }
 
 /**
- * Returns when the cluster was installed, if that ends periods. That takes both a new CA and new logs, because users
- * replace the CA of a running cluster, and some keep `/var/log` in memory.
+ * Returns when the cluster was installed, if that ends periods. That takes both new logs and a new ID or CA, because
+ * users can replace those of a running cluster, and some keep `/var/log` in memory.
  */
 function findInstallation(
   ledger: VmidLedger,
   tasks: TaskFacts,
-  { atSeconds, startsSeconds, caValidFromSeconds }: LogReach,
+  { atSeconds, startsSeconds, caValidFromSeconds, caSubject }: LogReach,
+  installationId: string | undefined,
 ): number | undefined {
   const firstSeconds = Math.min(atSeconds, ...startsSeconds);
+  const { listedAtSeconds } = ledger;
+  if (installationId !== undefined && ledger.installationId !== undefined && listedAtSeconds !== null) {
+    if (installationId === ledger.installationId || !hasLostLogs(ledger, startsSeconds)) return undefined;
+    const createdSeconds = (caValidFromSeconds ?? 0) + caBackdatingSeconds;
+    // The user may have put the old CA back.
+    return Math.min(firstSeconds - 1, createdSeconds > listedAtSeconds ? createdSeconds : firstSeconds);
+  }
+  // An upgrade renews an old CA under the same subject.
+  if (caSubject !== undefined && caSubject === ledger.caSubject) return undefined;
   if (caValidFromSeconds === null || firstSeconds < caValidFromSeconds) return undefined;
   const createdSeconds = caValidFromSeconds + caBackdatingSeconds;
   const isAfterLastList =

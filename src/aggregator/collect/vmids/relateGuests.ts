@@ -2,9 +2,11 @@ import {
   compareIdentities,
   type GuestIdentity,
   generatedIdsOf,
+  haveOtherUids,
   haveSameIds,
   isEmptied,
   isSameIdentity,
+  withoutUid,
 } from '../../../pve/guestIdentity.ts';
 import { type ContinuityProof, isArrival } from './vmidLedger.ts';
 import {
@@ -19,7 +21,7 @@ import {
   type VmidTimeline,
 } from './vmidTimeline.ts';
 
-/** The one rule that says whether a backup, a task or a saved record is of a given guest. The timeline decides first, then the IDs. */
+/** The one rule that says whether a backup, a task or a saved record is of a given guest. A `uid` decides first, then the timeline, then the other IDs. */
 
 /** A guest as a backup, a task or a saved record shows it. */
 export interface PastGuest {
@@ -71,10 +73,57 @@ const creationMarginSeconds = 60;
 
 /** Returns whether a guest of the past is a known guest of the same type. */
 export function relateGuests(past: PastGuest, guest: KnownGuest): Relation {
+  const { identity: saved } = past;
+  const { identity: current } = guest;
+  if (saved === null || current === null) return inferRelation(past, guest);
+  // Its backups would otherwise replace those of the guest that it was.
+  if (
+    isEmptied(current) &&
+    (generatedIdsOf(saved).length > 0 || saved.uid !== undefined) &&
+    !isEmptied(saved)
+  )
+    return 'other';
+  if (saved.uid === undefined && current.uid === undefined) return inferRelation(past, guest);
+  return (
+    relateByUid({ ...past, identity: saved }, { ...guest, identity: current }) ??
+    inferRelation({ ...past, identity: withoutUid(saved) }, { ...guest, identity: withoutUid(current) })
+  );
+}
+
+type Identified<Guest> = Guest & { readonly identity: GuestIdentity };
+
+/** Returns `null` if either lacks a `uid`, or a restore may have separated the `uid` from the data. */
+function relateByUid(past: Identified<PastGuest>, guest: Identified<KnownGuest>): Relation | null {
+  const { identity: saved, atSeconds, origin } = past;
+  const { identity: current, timeline } = guest;
+  if (saved.uid === undefined || current.uid === undefined) return null;
+  const period = periodAt(timeline, guest.atSeconds);
+  const { start, fromSeconds, proofs } = period;
+  const hasIds = haveSameIds(withoutUid(saved), withoutUid(current));
+  if (saved.uid !== current.uid) {
+    if (start?.type === 'restored' || proofs.length > 0) return null;
+    // A restore that no log shows can have brought the backup's data, but not its `uid`.
+    const isNew = start?.type === 'created' || start?.type === 'cloned';
+    return hasIds && !(isNew && !hasGapSince(fromSeconds, guest)) ? 'unproven' : 'other';
+  }
+  const arrivedSeconds = Math.max(fromSeconds, (current.registeredAtMs ?? 0) / 1000);
+  const isOfCopyElsewhere =
+    saved.registeredAtMs !== current.registeredAtMs && origin !== 'own' && atSeconds > arrivedSeconds;
+  if (isOfCopyElsewhere && !wasRestoredFrom(past, guest, period)) return 'other';
+  // An overwrite with another guest's backup keeps the `uid`.
+  const pastLine = past.timeline && periodAt(past.timeline, atSeconds).line;
+  if (start?.type === 'restored' && pastLine && compareLines(pastLine, period.line) === 'other') return null;
+  const showsNoRestore =
+    fromSeconds <= atSeconds &&
+    (timeline.knownSinceSeconds ?? Number.POSITIVE_INFINITY) <= atSeconds &&
+    !hasGapSince(atSeconds, guest);
+  return (hasIds || showsNoRestore) && compareIdentities(saved, current) !== 'different' ? 'same' : null;
+}
+
+/** Relates two guests by the timeline and their generated IDs. */
+function inferRelation(past: PastGuest, guest: KnownGuest): Relation {
   const { identity: saved, origin, atSeconds } = past;
   const { identity: current, timeline } = guest;
-  // Its backups would otherwise replace those of the guest that it was.
-  if (saved && current && isEmptied(current) && generatedIdsOf(saved).length > 0) return 'other';
   const period = periodAt(timeline, guest.atSeconds);
   const match = saved && current && compareIdentities(saved, current);
   // The time of a file comes from its name, so another time zone can move it before the creation of its VM.
@@ -240,7 +289,10 @@ export function isDeletedGuest(
   const { fromSeconds } = periodAt(timeline, deletion.atSeconds);
   const last = deletion.guest && { atSeconds: deletion.seenSeconds ?? 0, identity: deletion.guest };
   return [...sightings.filter((seen) => seen.atSeconds > fromSeconds), ...(last ? [last] : [])].some(
-    (seen) => seen.atSeconds > (gapSeconds ?? 0) && haveSameIds(identity, seen.identity),
+    (seen) =>
+      seen.atSeconds > (gapSeconds ?? 0) &&
+      haveSameIds(identity, seen.identity) &&
+      !haveOtherUids(identity, seen.identity),
   );
 }
 

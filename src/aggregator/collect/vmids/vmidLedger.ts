@@ -71,6 +71,9 @@ export interface VmidLedger {
   readonly listedAtSeconds: number | null;
   /** Whether that list comes from an earlier version, which left out some guests, such as test copies. */
   readonly isListPartial?: boolean | undefined;
+  /** Proxmox's ID of the installation that had that list, and the subject of its CA. A reinstallation changes both. */
+  readonly installationId?: string | undefined;
+  readonly caSubject?: string | undefined;
   /** Since when the events are complete, apart from the gaps. */
   readonly knownSinceSeconds: number | null;
   /** How far the nodes' clock is ahead of the aggregator's. */
@@ -102,6 +105,8 @@ export const vmidLedgerSchema = z.object({
   examined: lenientRows(z.string()).transform((keys) => new Set(keys)),
   listedAtSeconds: z.number().nullable(),
   isListPartial: z.boolean().optional(),
+  installationId: z.string().optional(),
+  caSubject: z.string().optional(),
   knownSinceSeconds: z.number().nullable(),
   clockOffsetSeconds: z.number(),
 });

@@ -281,7 +281,7 @@ export class VmidRecorder {
       .flatMap((result) => result?.value?.oldestTaskMs ?? [])
       .map((ms) => ms / 1000);
     const atSeconds = this.#toSeconds(clock.now());
-    return orNull(readLogReach(get, node, this.#ledger, facts, { atSeconds, startsSeconds }));
+    return orNull(readLogReach(get, node, this.#ledger, facts, { atSeconds, startsSeconds }, true));
   }
 
   async #readList(listed: readonly Guest[], listedAtMs: number, facts: TaskFacts): Promise<GuestList> {
@@ -301,7 +301,10 @@ export class VmidRecorder {
       listed.map((guest) => [guest.vmid, this.#toSeconds(identityReadAtMs(guest))]),
     );
     const isReadAfter = (vmid: number, seconds: number): boolean => (readSeconds.get(vmid) ?? 0) > seconds;
-    return { atSeconds: this.#toSeconds(listedAtMs), guests, freeVmids, isReadAfter };
+    const [cluster] = records().clusters;
+    // An outdated status may be that of the earlier installation.
+    const installationId = cluster?.sections.status.error === null ? cluster.installationId : undefined;
+    return { atSeconds: this.#toSeconds(listedAtMs), guests, freeVmids, installationId, isReadAfter };
   }
 
   /** In a directory, the first write of the guest ends the evidence, so this does not wait for a question. */

@@ -98,7 +98,11 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   permissions: { map: '$ $.*' },
   expirations: { plain: 'expire tokens', user: 'userid tokenid' },
 
-  clusterStatus: { plain: 'type id nodes version quorate nodeid ip local online level', cluster: 'name' },
+  clusterStatus: {
+    plain: 'type id nodes version quorate nodeid ip local online level',
+    cluster: 'name',
+    opaque: 'cluster-id',
+  },
   resources,
   options: null,
   nextVmid: { plain: '$' },
@@ -153,7 +157,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   nodeConfig: { plain: 'wakeonlan' },
   nodeTime: { plain: 'time localtime', timeZone: 'timezone' },
   nodeLoad: { plain: 'time cpu iowait swapused arcsize memused memtotal netin netout roottotal rootused' },
-  certificates: { plain: 'filename fingerprint notbefore notafter' },
+  certificates: { plain: 'filename fingerprint notbefore notafter', opaque: 'subject' },
   network: {
     plain: `iface type active autostart method method# cidr cidr# gateway gateway# vlanaware bridge_ports slaves ovs_ports
       ovs_bonds vlan-raw-device bond_mode vlan-id ovs_tag bridge_vlan_aware mtu`,

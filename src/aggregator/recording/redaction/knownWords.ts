@@ -83,7 +83,7 @@ export const knownWords = `
   requires reserved reset resets resilver resilvered resilvering resize resolution resolve resolved resource resources
   responded responding response restart restarting restarts restorable restore restored restoring restricts resume
   resuming retry return returned reused revert right ro rockstor role rollback rombar rome romfs room root rootdir
-  rootfs round route row rows rpool rr rrddata rsa rsvd rsync rtl8139 rule rules run running ryzen s safe samba same
+  rootfs round route row rows rpool rr rrddata rsa rsvd rsync rtime rtl8139 rule rules run running ryzen s safe samba same
   sandybridge sapphirerapids sat satisfied saturday save saved scan scanned schedule script scrub scrubbed scrubbing
   scsi sdn seabios sec seconds sections sector secure seek semi semiannually send sending sent sep serial server
   service services set settings setup sev sha share shared shell shm short shrinking shutdown shutdowns sid
@@ -99,7 +99,7 @@ export const knownWords = `
   than thaw the there thin this threads threshold thresholds thu thursday tib ticket ties tile time timed timeframe
   timeout timestamp timesyncd tlb tls tm tmp tmpfs to together token too toofull tools tot total totals tpm tpmstate
   trace tracking transferred transmission trap tries trixie true truenas truncated trunks trust trusted try trying tue
-  tuesday tun tunable tunnel turin two type typefilter types u ubuntu udf udma ufs unable unauthorized unavail
+  tuesday tun tunable tunnel turin two type typefilter types u ubuntu udf udma ufs uid unable unauthorized unavail
   unavailable unconfirmed uncorrect uncorrectable undefined undersized underway unexpected unfinished unfound unit
   units unix unknown unlisted unlock unmanaged unnamed unnecessarily unplugged unprotected unraid unreachable unread
   unreadable unrecoverable unresponsive unrestricted unsafe unsupported unusable unused up update upid upload urandom

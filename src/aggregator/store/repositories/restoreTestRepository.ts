@@ -1,20 +1,14 @@
 import type { Kysely } from 'kysely';
-import * as z from 'zod';
+import type * as z from 'zod';
 import { parseJson } from '../../../base/parseJson.ts';
 import { restoreTestSchema } from '../../../contract/model/storage/restoreTest.ts';
+import { guestIdentitySchema } from '../../../pve/guestIdentity.ts';
 import type { StoreSchema, TestedBackupsTable } from '../database/schema.ts';
 
 export type RestoreTestStore = ReturnType<typeof restoreTestRepository>;
 
 const storedTestSchema = restoreTestSchema.extend({
-  identity: z
-    .object({
-      name: z.string().nullable(),
-      uuid: z.string().nullable(),
-      createdAtSeconds: z.number().nullable(),
-      macs: z.array(z.string()).readonly(),
-    })
-    .optional(),
+  identity: guestIdentitySchema.optional(),
 });
 
 /** A result with the identity of the guest in the backup, if that is known. */

@@ -58,8 +58,10 @@ export const guestProfileSchema = lazyObject(() => ({
     .catch([])
     .describe('The settings that only `root@pam` can restore or remove, such as `mp0`, `usb0` or `lxc.*`.'),
   isPrivileged: z.boolean().catch(false).describe('Whether it is a privileged container.'),
-  createdAtMs: lenientNumber.describe('When a VM, or the original of a clone, was created.'),
+  createdAtMs: lenientNumber.describe('When it, or the original of a clone, was created.'),
   uuid: z.string().optional().catch(undefined).describe('The SMBIOS UUID of a VM.'),
+  uid: z.string().optional().catch(undefined).describe("Proxmox's own ID of the guest, since version 9.3."),
+  registeredAtMs: z.number().optional().catch(undefined).describe('When it got that ID in its cluster.'),
 }));
 export type GuestProfile = z.infer<typeof guestProfileSchema>;
 

@@ -55,6 +55,27 @@ describe('a container recreated with the same VMID', () => {
     await assertRejected(harness.service.approvals.approve(1, tom, container), 409, 'guest_replaced');
   });
 
+  for (const [uid, liveState] of [
+    ['b'.repeat(20), 'replaced'],
+    ['a'.repeat(20), 'same'],
+  ] as const)
+    it(`compares as ${liveState} by its uid while it has the pending-deletion tag`, async () => {
+      harness = new ApprovalHarness();
+      harness.cluster.change(201, { status: 'stopped' });
+      harness.cluster.set(path, { ...config(), meta: `rtime=1,uid=${'a'.repeat(20)}` });
+      await harness.service.approvals.request(harness.cluster, lena, {
+        ...container,
+        reason: null,
+        runUuid: null,
+      });
+      harness.cluster.set(path, {
+        ...config(),
+        tags: 'proxbox-pending-deletion',
+        meta: `rtime=1,uid=${uid}`,
+      });
+      assert.equal((await harness.service.approvals.compare(1)).liveState, liveState);
+    });
+
   it('counts as the same guest while it has the pending-deletion tag', async () => {
     harness.cluster.set(path, { ...config(), tags: 'dns proxbox-pending-deletion' });
     await harness.service.approvals.approve(1, tom, container);

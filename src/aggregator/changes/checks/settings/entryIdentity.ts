@@ -6,18 +6,20 @@ import type { RawRow } from '../../../../pve/values.ts';
 
 /** Returns the strongest `identity` that a guest's settings allow. A restore or a rollback keeps it. */
 export function identityFieldOf(settings: RawRow): string {
-  const { uuid, macs, name } = toGuestIdentity(parseGuestConfig(settings));
+  const { uid, uuid, macs, name } = toGuestIdentity(parseGuestConfig(settings));
+  if (uid !== undefined) return `uid=${uid}`;
   if (uuid !== null) return `uuid=${uuid}`;
   return macs[0] === undefined ? `name=${name ?? ''}` : `mac=${macs[0]}`;
 }
 
 /** Returns whether a guest's settings match an `identity`. */
 export function hasIdentity(settings: RawRow, identity: string): boolean {
-  const { uuid, macs, name } = toGuestIdentity(parseGuestConfig(settings));
+  const { uid, uuid, macs, name } = toGuestIdentity(parseGuestConfig(settings));
   const candidates = [
     `name=${name ?? ''}`,
     ...macs.map((mac) => `mac=${mac}`),
     ...(uuid === null ? [] : [`uuid=${uuid}`]),
+    ...(uid === undefined ? [] : [`uid=${uid}`]),
   ];
   return candidates.some((candidate) => candidate.toLowerCase() === identity.toLowerCase());
 }

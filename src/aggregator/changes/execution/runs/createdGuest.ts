@@ -5,7 +5,12 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
-import { compareIdentities, type GuestIdentity, toGuestIdentity } from '../../../../pve/guestIdentity.ts';
+import {
+  compareIdentities,
+  type GuestIdentity,
+  haveOtherUids,
+  toGuestIdentity,
+} from '../../../../pve/guestIdentity.ts';
 import { readSavedContent } from '../../../collect/backups/backupEvidence.ts';
 import type { RunItemRecord } from '../../../store/repositories/runRepository.ts';
 import { readGuestConfig } from '../../facts/cluster/clusterProbe.ts';
@@ -93,6 +98,7 @@ async function findCreatedGuest(
 }
 
 function isSame(stored: GuestIdentity, current: GuestIdentity): boolean {
+  if (haveOtherUids(stored, current)) return false;
   const match = compareIdentities(stored, current);
   return match === 'same' || (match === 'plausible' && stored.uuid === current.uuid);
 }

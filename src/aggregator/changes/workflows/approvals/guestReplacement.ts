@@ -1,5 +1,7 @@
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { GuestSnapshot } from '../../../../contract/intent/approvalRequest.ts';
+import { parseGuestConfig } from '../../../../pve/guestConfig.ts';
+import { haveOtherUids } from '../../../../pve/guestIdentity.ts';
 import type { ApprovalRequestRecord } from '../../../store/repositories/approvalRequestRepository.ts';
 import { parseTags, pendingTag } from '../../execution/guestCalls/tags.ts';
 import { approvalRequestMessages } from './approvalRequestMessages.ts';
@@ -9,7 +11,8 @@ import type { LiveGuest } from './guestSnapshot.ts';
 
 /**
  * Returns why the guest that now has the VMID is not the requested one, or `null` if it is. A recreated or restored
- * container can be identical down to its MAC address, so containers are identified by the pending-deletion tag.
+ * container can be identical down to its MAC address, and a restored one has the same `uid` too, so containers are
+ * also identified by the pending-deletion tag.
  *
  * @param mayBeRolledBack whether a VM that has since been rolled back counts as the same guest
  */
@@ -20,6 +23,8 @@ export function replacementReason(
 ): string | null {
   const reusedText = approvalRequestMessages.vmidReused({ vmid: record.vmid, cluster: record.cluster });
   if (live.snapshot.kind !== record.kind) return reusedText;
+  if (haveOtherUids(parseGuestConfig(record.snapshot.config), parseGuestConfig(live.snapshot.config)))
+    return reusedText;
   const recordedIdentity = record.snapshot.identity;
   const currentIdentity = live.snapshot.identity;
   if (recordedIdentity !== null && currentIdentity !== null && recordedIdentity !== currentIdentity) {

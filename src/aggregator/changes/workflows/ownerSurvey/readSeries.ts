@@ -1,5 +1,6 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import type { ListedBackup } from '../../../../contract/operate/restore.ts';
+import { withoutUid } from '../../../../pve/guestIdentity.ts';
 import type { StraySeries } from '../../../collect/backups/ownership.ts';
 import { findSeries } from '../../../collect/backups/seriesIndex.ts';
 import { toListedBackups } from '../../checks/restore/backupList.ts';
@@ -23,8 +24,8 @@ export async function readSeries(
   const registry = await owners.registry();
   const found: StraySeries[] = [];
   for (const [kind, backups] of groupBy(all, (backup) => backup.kind)) {
-    const identityIn = ({ volume: volid, taken_at: ctime, node }: ListedBackup) =>
-      owners.identityIn({
+    const identityIn = async ({ volume: volid, taken_at: ctime, node }: ListedBackup) => {
+      const identity = await owners.identityIn({
         volid,
         kind,
         vmid,
@@ -32,6 +33,9 @@ export async function readSeries(
         listedOn: node ?? '',
         knownIdentity: findSeries(known, { volid, ctime })?.identity,
       });
+      // One identity stands for a whole series, whose other backups can be older than its `uid`.
+      return identity && withoutUid(identity);
+    };
     const guests = await splitBackups(backups, { identityIn, maxReads: maxReadsPerGroup });
     let open: StraySeries | undefined;
     for (const backup of backups) {

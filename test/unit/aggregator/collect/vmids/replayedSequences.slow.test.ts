@@ -42,6 +42,23 @@ describe('sequences of events under one VMID, with a whole aggregator', function
         assert.deepEqual({ usableCount, harmfulCount, hasAlarm }, expected);
       });
 
+  for (const variant of variants.filter(({ uids }) => uids === 'fromStart'))
+    for (const [names, count] of [
+      [['reinstall', 'copyConfigBack'], 1],
+      [['reinstall', 'cloneLookalike', 'reinstall', 'copyConfigBack'], 0],
+      [['otherHostBacksUp', 'restoreNewest'], 1],
+    ] as const)
+      it(`counts ${count} backups by the uid after ${names} (${variant.kind})`, async () => {
+        const { usableCount, countsOther, harmfulCount } = await replay(variant, 'newStore', names);
+        assert.deepEqual([usableCount, countsOther, harmfulCount], [count, false, 0]);
+      });
+
+  it('keeps the backups from before an upgrade with their guest', async () => {
+    const variant = variants.find(({ uids }) => uids === 'afterUpgrade') ?? assert.fail();
+    const { usableCount, hasAlarm } = await replay(variant, 'restarts', ['upgrade', 'rename', 'backUp']);
+    assert.deepEqual({ usableCount, hasAlarm }, { usableCount: 2, hasAlarm: false });
+  });
+
   it('does not take an unnamed clone for the guest that an earlier restore gave new IDs', async () => {
     const variant =
       variants.find((each) => String(Object.values(each)) === 'lxc,false,false,OK') ?? assert.fail();

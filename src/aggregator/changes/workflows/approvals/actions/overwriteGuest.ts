@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import type { RequestBackup } from '../../../../../contract/intent/approvalRequest.ts';
 import { HttpFailure } from '../../../../../http/httpFailure.ts';
+import { parseGuestConfig } from '../../../../../pve/guestConfig.ts';
 import { redactedConfig } from '../../../../../pve/guestDetail.ts';
 import { haveOtherUids } from '../../../../../pve/guestIdentity.ts';
 import { verificationTimeOf } from '../../../../collect/backups/judgeBackups.ts';
@@ -54,6 +55,10 @@ function fingerprintOf({ listEntry, config }: InspectedBackup): string {
   return createHash('sha256')
     .update(JSON.stringify([listEntry.taken_at, listEntry.size_bytes, settings]))
     .digest('hex');
+}
+
+function hasOtherUid({ config }: InspectedBackup, { snapshot }: LiveGuest): boolean {
+  return haveOtherUids(parseGuestConfig(config.values), parseGuestConfig(snapshot.config));
 }
 
 /** A failed overwrite leaves a VM without them. */
@@ -117,8 +122,7 @@ export const overwriteGuest: GuardedAction = {
       verification: listEntry.verification,
       guest_name: config.values.name ?? config.values.hostname ?? null,
       is_from_different_guest:
-        hasSettings(live) &&
-        (judged?.verdict === 'otherGuest' || haveOtherUids(config.values, live.snapshot.config)),
+        hasSettings(live) && (judged?.verdict === 'otherGuest' || hasOtherUid(inspectedBackup, live)),
       verdict: judged?.verdict ?? 'unknown',
       ...(verifiedAt != null && { verified_at: verifiedAt }),
       target_storage: targetStorageOf(inspectedBackup, storage),
@@ -154,8 +158,7 @@ export const overwriteGuest: GuardedAction = {
     const storage = target?.backup?.target_storage ?? null;
     const { path, params } = restoreCall(backup, { vmid, node, storage }, !macs.shouldKeep);
     // Proxmox refuses another guest's backup by default. Only an approval that named this risk lifts that.
-    const isMismatchApproved =
-      target?.backup?.is_from_different_guest === true && haveOtherUids(backup.config.values, config);
+    const isMismatchApproved = target?.backup?.is_from_different_guest === true && hasOtherUid(backup, live);
     checkedCalls.set(live, {
       path,
       params: { ...params, ...(isMismatchApproved && { 'allow-identity-mismatch': 1 }) },
