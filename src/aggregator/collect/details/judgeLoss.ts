@@ -51,7 +51,7 @@ export async function judgeLoss(
   if (holder === undefined && (await explainMissingGuest(get, vmid).catch(() => null)) !== 'removed')
     return row.loss;
   if (!(await evidence.readTasks(row.node))) return row.loss;
-  if (wasRemoved(reader, vmid, lastSeenMs)) return null;
+  if (wasRemoved(reader, vmid, lastSeenMs) || wasDeletedAfterOverwrite(row, reader)) return null;
   // The row was saved before the task list showed the deletion, so it describes the deleted guest.
   if (holder !== undefined && mayBeDeletedSince(reader.vmids.timelineOf(vmid), lastSeenMs - taskLagMs))
     return null;
@@ -82,6 +82,14 @@ function wasOverwritten({ vmid, lastSeenMs }: VanishedGuest, reader: BackupReade
   const seenSeconds = toNodeSeconds(timeline, lastSeenMs);
   const { end } = periodAt(timeline, seenSeconds);
   return end?.type === 'restored' && end.atSeconds - seenSeconds < maxOverwriteGapSeconds;
+}
+
+/** The list of guests can miss the restored guest, whose row would otherwise have replaced this one. */
+function wasDeletedAfterOverwrite(row: VanishedGuest, reader: BackupReader): boolean {
+  const timeline = reader.vmids.timelineOf(row.vmid);
+  const overwritten = periodAt(timeline, toNodeSeconds(timeline, row.lastSeenMs));
+  const restored = timeline.periods[timeline.periods.indexOf(overwritten) + 1];
+  return wasOverwritten(row, reader) && restored?.end?.type === 'deleted';
 }
 
 async function isBack(

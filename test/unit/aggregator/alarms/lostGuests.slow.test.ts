@@ -532,6 +532,17 @@ describe('lost guests', function () {
       await expectQuiet();
     });
 
+    it("overwritten with another guest's backup, and deleted before the next poll", async () => {
+      await open();
+      await site.operatorApi.write('POST', '/nodes/sim-n01/qemu/101/status/stop', {});
+      await site.run(saveMs);
+      await site.stop();
+      await guestLives(site, site, 'local-zfs').restore(newestBackupOf(100), 101, { force: 1 });
+      await guestLives(site).destroy(101);
+      await site.start();
+      await expectQuiet();
+    });
+
     it('migrated, also to another cluster', async () => {
       await open({ nodes: 3, storage: 'nas' });
       await perform(site, [migrate(101, 0), endTask(102, 'qmigrate')]);
