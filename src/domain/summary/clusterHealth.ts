@@ -65,7 +65,7 @@ export function clusterHealth(
       ...stateView(summaryMessages.needsAttention, 'warn', icons.needsAttention, gaps),
       health: 'needsAttention',
     };
-  if (health === 'ok' && isBeingChecked(model, clusterId, context))
+  if (health === 'ok' && (model.awaitsFailureTolerance(clusterId) || isBeingChecked(context.cluster)))
     return {
       ...stateView(summaryMessages.loading, 'busy', icons.loading, summaryMessages.beingChecked()),
       health: 'loading',
@@ -91,9 +91,11 @@ function ownGuestsHealth(model: FleetModel, clusterId: string, state: StateView)
 }
 
 /** Whether an input of the advisories awaits its first read. */
-function isBeingChecked(model: FleetModel, clusterId: string, { cluster }: ClusterContext): boolean {
-  if (model.awaitsFailureTolerance(clusterId)) return true;
-  const { isForecastPending, backups, configProgress } = cluster;
+export function isBeingChecked({
+  isForecastPending,
+  backups,
+  configProgress,
+}: ClusterContext['cluster']): boolean {
   // An older server may never report backups.
   const areBackupsPending = backups === null ? isForecastPending !== undefined : backups.isPending === true;
   return isForecastPending === true || areBackupsPending || configProgress !== undefined;

@@ -46,6 +46,7 @@ export const alarmViewMessages = defineMessages('alarmView', {
   retry: 'Retry',
   failedChecks: 'Problems in {clusters} may go unnoticed. {cause}',
   allClear: 'No active alarms.',
+  stillChecking: 'No warnings so far. The first checks are still running.',
   onlyInfoAlarms: 'No critical alarms or warnings.',
   storageNotMonitored: '{summary} The server does not report the storage health of {clusters}.',
   incomplete: 'Alarms may be missing because some clusters have not been fully loaded.',

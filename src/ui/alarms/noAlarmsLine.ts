@@ -6,6 +6,7 @@ import { hasCephStorage } from '../../domain/fleet/cephStorage.ts';
 import { clusterDisplayName, selectedClusters } from '../../domain/fleet/clusterNames.ts';
 import type { FleetModel } from '../../domain/fleet/fleetModel.ts';
 import { type StateLabel, stateView } from '../../domain/states/states.ts';
+import { isBeingChecked } from '../../domain/summary/clusterHealth.ts';
 import { describeFailedChecks } from '../../domain/summary/failedChecks.ts';
 import { incompleteClusters, isFullyLoaded } from './alarmScope.ts';
 import { alarmViewMessages as messages } from './alarmViewMessages.ts';
@@ -40,6 +41,8 @@ export function allClearState(model: FleetModel, scope: string, infoAlarms: read
     });
     return stateView(text, 'unknown', 'question', '');
   }
+  if (clusters.some(({ record }) => isBeingChecked(record)))
+    return stateView(messages.stillChecking, 'busy', 'sync', '');
   const names = clusters
     .filter(
       ({ id, record, connection }) =>

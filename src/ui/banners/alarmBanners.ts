@@ -52,7 +52,7 @@ export function alarmBanners(
   if (!isAllClear || !isFullyLoaded(model, scope))
     return primaryAlarmBanners(model, alarms, scope, preferredAlarmKinds);
   const { tone, icon, label } = allClearState(model, scope, alarms);
-  if (tone === 'ok') return [];
+  if (tone === 'ok' || tone === 'busy') return [];
   return [
     {
       ...commonBannerFields(alarms, scope),

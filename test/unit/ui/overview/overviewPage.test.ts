@@ -129,6 +129,13 @@ describe('the Overview', () => {
     assert.ok(!view.text().includes(alarmViewMessages.allClear()));
   });
 
+  it('gives no all-clear before the first checks have ended', () => {
+    const view = openOverview(buildSite('a', { cluster: { isForecastPending: true } }));
+    assert.ok(!view.text().includes(alarmViewMessages.allClear()));
+    onlyConnection(view).change(buildSite('a'));
+    assert.ok(view.text().includes(alarmViewMessages.allClear()));
+  });
+
   it('does not say that there are no alarms above an info alarm', () => {
     const backups = buildBackups({ uncoveredCount: 1, uncoveredVmids: [100] });
     const view = openOverview(buildSite('a', { cluster: { backups } }));
