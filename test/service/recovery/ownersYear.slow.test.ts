@@ -25,7 +25,8 @@ describe('a year of an owner who follows all advice', function () {
 
   // After a second reinstallation, clones take the VMIDs of recovered copies.
   // In 78023, the successors of recovered guests are recovered too, and then return.
-  for (const seed of sampleOf([9022, 9040, 78023], 3))
+  // In 81114 and 82050, a lost clone looks like a guest that is already recovered.
+  for (const seed of sampleOf([9022, 9040, 78023, 81114, 82050], 5))
     it(`breaks none of the kept rules among clones (seed ${seed})`, async () => {
       const { story } = await liveYear(seed);
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

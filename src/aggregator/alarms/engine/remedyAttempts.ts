@@ -186,16 +186,17 @@ export class RemedyAttempts {
     // The plan can take a lost copy for a guest that is already back, and would do so again.
     const lost = this.#collector.records(source)?.clusters[0]?.checks?.lostGuests ?? [];
     const omitted = lost.filter(({ vmid }) => !open.some((guest) => guest.vmid === vmid));
+    const noBackup = obstacles.length === 0 ? messages.nothingToRecover() : messages.noBackupFound();
     this.#set(
       source,
       'recovery',
-      obstacles.length === 0 || open.some(({ status }) => status === 'ready')
+      obstacles.length + omitted.length === 0 || open.some(({ status }) => status === 'ready')
         ? null
         : {
             kind: 'recoverGuests',
             vmids: [...obstacles, ...omitted].map(({ vmid }) => vmid),
             canAttach: refusal === undefined && attach.some(({ commands }) => commands.length > 0),
-            reason: refusal === undefined ? messages.noBackupFound() : plainText(refusal.message, 600),
+            reason: refusal === undefined ? noBackup : plainText(refusal.message, 600),
           },
     );
   }
