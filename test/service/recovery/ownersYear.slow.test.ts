@@ -32,6 +32,12 @@ describe('a year of an owner who follows all advice', function () {
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
     });
 
+  for (const seed of sampleOf([11, 46, 115, 9022, 9040, 78023], 6))
+    it(`breaks none of the kept rules on Proxmox VE 9.3 (seed ${seed})`, async () => {
+      const { story } = await liveYear(seed, { release: '9.3' });
+      assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
+    });
+
   it('lets no job prune the only backups of a renumbered twin', async () => {
     const { story } = await liveYear(9009);
     assert.deepEqual(story.textsOf('prunedAfterAdvice'), []);

@@ -57,7 +57,7 @@ export async function withYear(
   overrides: Partial<SitePlan> = {},
 ): Promise<YearResult> {
   const random = createRandom(seed);
-  const site = new OwnedSite({ ...planSite(random.fork('site')), ...overrides });
+  const site = new OwnedSite({ ...planSite(random.fork('site'), overrides.release), ...overrides });
   const { story, plan } = site;
   try {
     const year = new Year(site, random.fork('events'));

@@ -1,3 +1,4 @@
+import { hasUids } from '../../../src/simulator/world/guestUid.ts';
 import assert from 'node:assert/strict';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../src/pve/pveClient.ts';
@@ -101,6 +102,7 @@ export async function restore(
   await call(site, cluster, 'POST', `/nodes/${node}/${backup?.type}`, {
     ...(backup?.type === 'qemu' ? { archive: volid } : { ostemplate: volid, restore: 1 }),
     ...(cluster.actualState.guests.has(vmid) && { force: 1 }),
+    ...(hasUids(cluster.actualState) && { 'allow-identity-mismatch': 1 }),
     vmid,
     storage: site.plan.storage,
   });

@@ -1,3 +1,4 @@
+import type { ReleaseName } from '../../../src/simulator/world/release.ts';
 import type { AccessLevel } from '../../../src/contract/config/accessLevels.ts';
 import { accessLevels } from '../../../src/contract/config/accessLevels.ts';
 import { dedicatedTokenId } from '../../../src/contract/config/pveumCommands.ts';
@@ -26,15 +27,18 @@ export interface SitePlan {
   readonly vmShare: number;
   /** Leaves out clones and late reconnections, so that a seed repeats the year that it had before they were added. */
   readonly omitsClones?: boolean;
+  /** Replaces the release that the seed selects. */
+  readonly release?: ReleaseName;
 }
 
 /** Selects one host, two nodes with replication, or three with HA. Each site has a NAS. */
-export function planSite(random: Random): SitePlan {
+export function planSite(random: Random, chosenRelease?: ReleaseName): SitePlan {
   const chance = (share: number): boolean => random.next() < share;
   const nodeCount = random.pick([1, 1, 1, 2, 3]);
   const disks = nodeCount === 2 || chance(0.5) ? localZfs : localLvm;
   const nas = { ...nfs, totalGib: random.pick([2_000, 4_000, 16_000]) };
-  const release = random.pick(['8.4', '9.2'] as const);
+  const olderRelease = random.pick(['8.4', '9.2'] as const);
+  const release = chosenRelease ?? olderRelease;
   const cluster = (names: string[], subnet: number, guests: GuestSpec[]): SiteOptions => ({
     nodes: names.length,
     release,
