@@ -1,8 +1,10 @@
-import { parameterError } from '../pveError.ts';
+import { PveError, parameterError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import { registrationIn } from '../world/guestUid.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
+import { isAtLeast } from '../world/release.ts';
 import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
+import { proposedVmid, vmidPolicyError, vmidRange } from '../world/vmidPolicy.ts';
 import { enumParameter, get, integerParameter, type Route, type RouteContext, reply } from './route.ts';
 import { hasGuestStats, nodeStats } from './stats.ts';
 
@@ -30,14 +32,23 @@ export const clusterResourceRoutes: readonly Route[] = [
     return reply(rows);
   }),
   get('/cluster/nextid', null, ({ view, query }) => {
+    const { cluster } = view;
     if (query.has('vmid')) {
       const vmid = integerParameter(query, 'vmid', 100, 100);
-      if (view.cluster.guests.has(vmid)) throw parameterError({ vmid: `VM ${vmid} already exists` });
+      if (cluster.guests.has(vmid))
+        throw parameterError({
+          vmid: isAtLeast(cluster.release, '9.3')
+            ? `guest ID ${vmid} is already in use`
+            : `VM ${vmid} already exists`,
+        });
+      const error = vmidPolicyError(cluster, vmid);
+      if (error !== null) throw parameterError({ vmid: `${error}\n` });
       return reply(String(vmid));
     }
-    let next = 100;
-    while (view.cluster.guests.has(next)) next += 1;
-    return reply(String(next));
+    const next = proposedVmid(cluster);
+    if (next !== null) return reply(String(next));
+    const { lower, upper } = vmidRange(cluster);
+    throw new PveError(500, `unable to get any free VMID in range [${lower}, ${upper}]\n`);
   }),
 ];
 

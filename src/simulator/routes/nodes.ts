@@ -102,7 +102,9 @@ export const nodeRoutes: readonly Route[] = [
     };
     const colors = Object.entries(cluster.tagColors).map((pair) => pair.join(':'));
     if (colors.length > 0) options['tag-style'] = { 'color-map': colors.join(';') };
+    if (cluster.tokenPolicy) options['token-policy'] = cluster.tokenPolicy;
     if (!hasPrivilege('/', 'Sys.Audit')) return reply(options);
+    if (cluster.nextId) options['next-id'] = cluster.nextId;
     options.mac_prefix = 'BC:24:11';
     options.migration = { type: 'secure' };
     options.ha = { shutdown_policy: cluster.shutdownPolicy };

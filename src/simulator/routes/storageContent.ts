@@ -1,8 +1,9 @@
 import { groupBy } from '../../base/groupBy.ts';
 import { PveError, parameterError } from '../pveError.ts';
 import { extractConfig } from '../world/backups.ts';
+import { isAtLeast } from '../world/release.ts';
 import { parseRetention, prunedBackups, pruneError, removalError } from '../world/retention.ts';
-import { isOnNode, type SimStorage, totalBytesOn } from '../world/storage.ts';
+import { isOnNode, type SimStorage, takesContent, totalBytesOn } from '../world/storage.ts';
 import { templateCatalog } from '../world/templateCatalog.ts';
 import { StorageError, type Volume } from '../world/volumes.ts';
 import { usedBytes } from './clusterResources.ts';
@@ -26,7 +27,7 @@ export const storageRoutes: readonly Route[] = [
           (storage) =>
             canView(context, storage) && (storageFilter === null || storageFilter === storage.storage),
         )
-        .filter((storage) => content?.every((kind) => storage.content.split(',').includes(kind)) ?? true)
+        .filter((storage) => content?.every((kind) => listsContent(storage, kind)) ?? true)
         .map((storage) => {
           const row = statusRow(storage, node);
           return {
@@ -84,6 +85,7 @@ export const storageRoutes: readonly Route[] = [
   }),
   get('/nodes/{node}/storage/{storage}/content/{volume}', null, (context) => reply(diskAttributes(context))),
   get('/nodes/{node}/storage/{storage}/prunebackups', null, (context) => {
+    requirePruning(context);
     const target = storageFromPath(context);
     const { storage, configuration } = target;
     const isServer = target.type === 'pbs';
@@ -143,6 +145,24 @@ export const storageRoutes: readonly Route[] = [
     }
   }),
 ];
+
+function listsContent(storage: SimStorage, type: string): boolean {
+  return takesContent(storage, type) || (type === 'images' && takesContent(storage, 'vm-state'));
+}
+
+/** Since 9.3, the preview needs the privileges of pruning. */
+function requirePruning({ hasPrivilege, parameters, query, view }: RouteContext): void {
+  const path = `/storage/${parameters.storage}`;
+  if (!isAtLeast(view.cluster.release, '9.3') || hasPrivilege(path, 'Datastore.Allocate')) return;
+  const required = query.has('vmid')
+    ? ([
+        [path, 'Datastore.AllocateSpace'],
+        [`/vms/${query.get('vmid')}`, 'VM.Backup'],
+      ] as const)
+    : ([[path, 'Datastore.Allocate']] as const);
+  const missing = required.find(([aclPath, privilege]) => !hasPrivilege(aclPath, privilege));
+  if (missing !== undefined) throw new PveError(403, `Permission check failed (${missing.join(', ')})\n`);
+}
 
 function canView({ hasPrivilege }: RouteContext, { storage }: SimStorage): boolean {
   return (

@@ -91,6 +91,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
     scheduler: spec.scheduler ?? 'basic',
     rebalances: spec.rebalances ?? false,
     shutdownPolicy: spec.shutdownPolicy ?? 'conditional',
+    formerVmids: new Set(),
     tagColors: spec.tagColors ?? {},
     nodeVlans: spec.nodeVlans ?? [],
     bridgeNodes: new Map(),

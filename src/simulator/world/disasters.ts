@@ -41,6 +41,8 @@ export function reinstall(host: SimCluster, nowMs?: number): void {
   if (!host.standalone) throw new WorldCommandError(`'${host.name}' is not a single host.`);
   for (const guest of [...host.guests.values()]) removeGuest(host, guest);
   for (const volume of [...host.volumes.all]) if (volume.node !== '') host.volumes.free(volume);
+  host.formerVmids.clear();
+  host.nextId = undefined;
   host.pools.clear();
   host.tasks.clear();
   host.reinstalledAtMs = nowMs;

@@ -95,6 +95,7 @@ export function removeGuest(cluster: SimCluster, guest: SimGuest): void {
   if (node !== undefined) cluster.guestsByNode.get(node)?.delete(guest);
   cluster.store.guestNodes.delete(guest.vmid);
   cluster.guests.delete(guest.vmid);
+  cluster.formerVmids.add(guest.vmid);
 }
 
 /** Returns a random MAC address with Proxmox's prefix. */

@@ -396,6 +396,12 @@ export interface SimCluster {
   /** `ha-auto-rebalance`, which has no effect with the basic scheduler. */
   rebalances: boolean;
   shutdownPolicy: 'conditional' | 'freeze' | 'failover' | 'migrate';
+  /** The datacenter's option `next-id`. The bound `upper` is exclusive. Only 9.3 has `unique` and `enforce`. */
+  nextId?: Readonly<Partial<Record<'lower' | 'upper' | 'unique' | 'enforce', number>>> | undefined;
+  /** The VMIDs of the guests that were removed. */
+  readonly formerVmids: Set<number>;
+  /** The datacenter's option `token-policy`, as the API returns it. */
+  tokenPolicy?: Readonly<Record<string, string | number>> | undefined;
   /** Tag color overrides: `rrggbb`, optionally followed by a colon and the text color. */
   readonly tagColors: Readonly<Record<string, string>>;
   /** VLANs in which every node has an interface of its own. */

@@ -5,7 +5,7 @@ import type { GuestType } from './guestType.ts';
 import { machineError } from './machineVersions.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { parseOptions } from './propertyString.ts';
-import { isOnNode } from './storage.ts';
+import { isOnNode, takesContent } from './storage.ts';
 import { storageOf } from './volumes.ts';
 
 /** The conditions under which a simulated guest fails to start. */
@@ -80,7 +80,7 @@ function missingSnippet({ volumes }: SimCluster, node: string, value: string): s
 function mountError({ volumes }: SimCluster, value: string): string | null {
   const volid = volumeOf('lxc', value);
   const storage = volumes.storage(storageOf(volid));
-  return !/(?:sub|base)vol-/.test(volid) && storage?.content.split(',').includes('rootdir') === false
+  return !/(?:sub|base)vol-/.test(volid) && storage !== undefined && !takesContent(storage, 'rootdir')
     ? `storage '${storage.storage}' does not support containers`
     : null;
 }
@@ -93,7 +93,7 @@ function diskError({ volumes }: SimCluster, type: GuestType, node: string, value
   if (storage.configuration.disable === 1) return `storage '${name}' is disabled`;
   if (!isOnNode(storage, node)) return `storage '${name}' is not available on node '${node}'`;
   const content = volid.includes(':iso/') ? 'iso' : 'images';
-  if (type === 'qemu' && !storage.content.split(',').includes(content))
+  if (type === 'qemu' && !takesContent(storage, content))
     return `storage '${name}' does not support content-type '${content}'`;
   return content === 'iso' && volumes.find(node, volid) === undefined
     ? `volume '${volid}' does not exist`

@@ -39,3 +39,10 @@ export function totalBytesOn(storage: SimStorage, node: string): number {
 export function isOnNode({ nodes }: SimStorage, node: string): boolean {
   return nodes === null || nodes.includes(node);
 }
+
+const volumeTypes: Readonly<Record<string, string>> = { images: 'vm-vol', rootdir: 'ct-vol' };
+
+/** Whether a storage takes a type of content. `images` stands for the disks of VMs, and not for their saved states. */
+export function takesContent({ content }: Pick<SimStorage, 'content'>, type: string): boolean {
+  return content.split(',').some((allowed) => allowed === type || allowed === volumeTypes[type]);
+}

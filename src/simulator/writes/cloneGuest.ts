@@ -15,7 +15,9 @@ import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/gues
 import type { GuestType } from '../world/guestType.ts';
 import { moveGuest, type SimGuest } from '../world/model.ts';
 import { formatSize, parseOptions } from '../world/propertyString.ts';
+import { takesContent } from '../world/storage.ts';
 import type { Task } from '../world/tasks.ts';
+import { vmidPolicyError } from '../world/vmidPolicy.ts';
 import { storageOf, type Volume } from '../world/volumes.ts';
 import { requireBridgeAccess } from './bridgePrivileges.ts';
 import { progressStages } from './copyProgress.ts';
@@ -27,6 +29,7 @@ import {
   forBothGuestTypes,
   guestTypeLabel,
   requireAllocatePrivilege,
+  requireAllowedVmid,
   requireFreeVmid,
   requireIdle,
   requirePool,
@@ -79,6 +82,13 @@ function cloneGuest(context: WriteContext): string {
   const plan = checkClone(context);
   const { source, newid, node, target, full, disks } = plan;
   const isVm = source.type === 'qemu';
+  // Proxmox reserves the VMID of a VM's clone only in the task.
+  if (isVm && vmidPolicyError(view.cluster, newid) !== null) {
+    const stages = [{ fraction: 0, run: () => requireAllowedVmid(context, newid) }];
+    const job = { node, type: 'qmclone', id: String(source.vmid), user, lockedVmids: [], durationMs: 0 };
+    return live.workers.start({ ...job, stages }, view.nowMs).upid;
+  }
+  requireAllowedVmid(context, newid);
   const guest = addGuest(view.cluster, {
     vmid: newid,
     type: source.type,
@@ -158,7 +168,7 @@ function checkClone(context: WriteContext): ClonePlan {
     for (const name of [node, target]) requireStorageOnNode(found, name);
     if (target !== node && !found.shared)
       throw new PveError(500, `can't clone to non-shared storage '${storage}'\n`);
-    if (type === 'qemu' && !found.content.split(',').includes('images'))
+    if (type === 'qemu' && !takesContent(found, 'images'))
       throw parameterError({ storage: `storage '${storage}' does not support vm images` });
   }
   requireUnlocked(context, source);

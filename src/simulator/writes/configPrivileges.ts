@@ -1,6 +1,7 @@
 import { PveError } from '../pveError.ts';
 import { isCdrom, isDiskKey, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
+import { isAtLeast } from '../world/release.ts';
 import { requireDeviceAccess } from './devicePrivileges.ts';
 import { changedOptions } from './storedValues.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
@@ -78,6 +79,7 @@ export function requireConfigPrivileges(
 ): void {
   if (context.user === 'root@pam') return;
   const { type, config } = target;
+  const isStrict = isAtLeast(context.view.cluster.release, '9.3');
   for (const [key, value] of entries) {
     const current = config?.get(key);
     if (type === 'qemu') rejectRootOnlyVmSetting(target, key, value);
@@ -91,8 +93,13 @@ export function requireConfigPrivileges(
       if (isVmDrive && /[:-]cloudinit\b/.test(text)) {
         requireGuestPrivilege(context, target, ['VM.Config.Cloudinit']);
         requireGuestPrivilege(context, target, ['VM.Config.CDROM']);
-      } else requireGuestPrivilege(context, target, privilegesFor(type, key, text));
+      } else if (isStrict && type === 'qemu' && /^(?:ci\w+|sshkeys|ipconfig\d+)$/.test(key))
+        requireGuestPrivilege(context, target, ['VM.Config.Cloudinit']);
+      else requireGuestPrivilege(context, target, privilegesFor(type, key, text));
     }
+    for (const storage of (isStrict && key === 'cicustom' && value?.match(/[\w.-]+(?=:snippets\/)/g)) || [])
+      if (!context.hasPrivilege(`/storage/${storage}`, 'Datastore.Allocate'))
+        requirePrivileges(context, { path: `/storage/${storage}`, privileges: ['Datastore.AllocateSpace'] });
     if (type === 'qemu' && key === 'startup')
       requirePrivileges(context, { path: '/', privileges: ['Sys.Modify'] });
   }

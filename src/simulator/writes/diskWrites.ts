@@ -12,7 +12,7 @@ import {
 } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { formatPropertyString, formatSize, type Options } from '../world/propertyString.ts';
-import { isOnNode, type SimStorage } from '../world/storage.ts';
+import { isOnNode, type SimStorage, takesContent } from '../world/storage.ts';
 import { defaultFormat, StorageError, storageOf, type Volume } from '../world/volumes.ts';
 import { checkImport, importSource } from './diskImport.ts';
 import { requirePrivileges, type WriteContext } from './writeContext.ts';
@@ -39,7 +39,7 @@ export function requireDiskStorage(context: WriteContext, type: GuestType, name:
 function requireDiskContent(context: WriteContext, type: GuestType, name: string): SimStorage {
   const storage = requireStorage(context, name);
   const content = type === 'qemu' ? 'images' : 'rootdir';
-  if (!storage.content.split(',').includes(content))
+  if (!takesContent(storage, content))
     throw parameterError({
       storage: `storage '${name}' does not support ${type === 'qemu' ? 'vm images' : 'container directories'}`,
     });

@@ -13,6 +13,7 @@ import { addToHa } from './haConfigWrites.ts';
 import {
   guestTypeLabel,
   requireAllocatePrivilege,
+  requireAllowedVmid,
   requirePool,
   requirePrivileges,
   type WriteContext,
@@ -71,6 +72,7 @@ export function startCreation(context: WriteContext, creation: Creation): string
   const { parameters, params, view, live, user } = context;
   const { type, vmid, settings, durationMs, complete, lastLines = [] } = creation;
   const node = parameters.node ?? '';
+  requireAllowedVmid(context, vmid, `unable to create ${guestTypeLabel(type)} ${vmid} - `);
   const guest = addGuest(view.cluster, { vmid, type, node, lock: 'create', pool: null, nowMs: view.nowMs });
   const volumes: Volume[] = [];
   const { upid } = live.workers.start(

@@ -14,6 +14,7 @@ import {
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
 import { formatPropertyString, formatSize, parseSize } from '../world/propertyString.ts';
+import { isAtLeast } from '../world/release.ts';
 import { defaultFormat, storageOf, type Volume } from '../world/volumes.ts';
 import { progressStages } from './copyProgress.ts';
 import { freeVolumes, requireDiskStorage } from './diskWrites.ts';
@@ -133,6 +134,8 @@ function checkMove(context: WriteContext, guest: SimGuest): GuestDisk {
   const target = requireDiskStorage(context, type, storage);
   if (type === 'lxc' && guest.status === 'running')
     throw new PveError(500, 'cannot move volumes of a running container\n');
+  if (type === 'lxc' && guest.protected && isAtLeast(view.cluster.release, '9.3'))
+    throw new PveError(500, 'cannot move volumes of a protected container - protection mode enabled\n');
   requireUnlocked(context, guest);
   if (params.digest !== undefined && params.digest !== digestOfGuest(guest))
     throw new PveError(500, 'checksum mismatch (file change by other user?)\n');

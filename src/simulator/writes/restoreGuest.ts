@@ -16,6 +16,7 @@ import { withHwaddr, withMac, withNewMac } from './storedValues.ts';
 import {
   guestTypeLabel,
   requireAllocatePrivilege,
+  requireAllowedVmid,
   requireFreeVmid,
   requirePrivileges,
   requireQuorum,
@@ -63,6 +64,7 @@ export function restoreGuest(
   );
   if (existing === undefined) requireFreeVmid(context, vmid, type === 'qemu' ? errorPrefix : '');
   else requireUnlocked(context, existing);
+  if (existing === undefined) requireAllowedVmid(context, vmid, errorPrefix);
   if (type === 'lxc' && existing !== undefined) requireOverwritable(existing, errorPrefix);
 
   const ownUid = existing && registrationIn(existing.config)?.uid;

@@ -6,6 +6,7 @@ import { disksOf, isDiskKey, markUnused } from '../world/guestDisks.ts';
 import { startGuest, stopGuest } from '../world/guestJobs.ts';
 import { registrationIn, setRegistration } from '../world/guestUid.ts';
 import type { SimGuest } from '../world/model.ts';
+import { isAtLeast } from '../world/release.ts';
 import { canSnapshot, createSnapshot } from '../world/snapshots.ts';
 import { storageOf } from '../world/volumes.ts';
 import { runPowerAction } from './power.ts';
@@ -146,9 +147,13 @@ function deleteSnapshot(context: WriteContext): string {
 function rollBack(context: WriteContext): string {
   const { params, parameters, random, view } = context;
   const guest = guestFromPath(context);
-  if (params.start === '1' && guest.type === 'qemu' && view.cluster.release.haRules)
-    requirePrivileges(context, { path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] });
   const name = parameters.snapname ?? '';
+  const { release } = view.cluster;
+  const willRun = params.start === '1' || guest.snapshots.get(name)?.includesMemory === true;
+  const needsPower = isAtLeast(release, '9.3')
+    ? willRun !== (guest.startedAtMs !== null)
+    : params.start === '1' && guest.type === 'qemu' && release.haRules;
+  if (needsPower) requirePrivileges(context, { path: '/vms/{vmid}', privileges: ['VM.PowerMgmt'] });
   return startSnapshotTask(context, guest, 'rollback', [
     {
       fraction: 0,

@@ -4,6 +4,7 @@ import type { ReceivedFile } from '../receiveUpload.ts';
 import type { RouteContext } from '../routes/route.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
+import { vmidPolicyError } from '../world/vmidPolicy.ts';
 import { configPath, lockTimeoutMessage } from '../world/workers.ts';
 import type { LiveCluster } from '../world/world.ts';
 
@@ -102,6 +103,12 @@ export function requireFreeVmid({ view }: WriteContext, vmid: number, prefix = '
     500,
     `${prefix}${guestTypeLabel(other.type)} ${vmid} already exists on node '${view.nodeOf(other)}'\n`,
   );
+}
+
+/** Throws 500 if the datacenter does not allow a new guest with this VMID. */
+export function requireAllowedVmid({ view }: WriteContext, vmid: number, prefix = ''): void {
+  const error = vmidPolicyError(view.cluster, vmid);
+  if (error !== null) throw new PveError(500, `${prefix}${error}\n`);
 }
 
 /** Throws 403 if the named pool does not exist. */

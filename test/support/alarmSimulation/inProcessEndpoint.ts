@@ -84,6 +84,8 @@ export class InProcessEndpoint implements PveEndpoint {
       return json.data;
     }
     const code = status === 401 ? 'unauthorized' : status === 403 ? 'forbidden' : 'httpError';
-    throw new HttpFailure(code, this.endpoint, reason, { httpStatus: status });
+    const { errors } = (parseJson(body) ?? {}) as { errors?: Record<string, string> };
+    const fields = Object.entries(errors ?? {}).map(([field, text]) => `${field}: ${text.trim()}`);
+    throw new HttpFailure(code, this.endpoint, [reason, ...fields].join(' '), { httpStatus: status });
   }
 }
