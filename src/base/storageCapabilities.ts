@@ -11,7 +11,7 @@ export interface StorageTraits {
 
 /** The capabilities of a storage. */
 export interface StorageCapabilities {
-  /** Whether Proxmox can create, resize and delete volumes. An iSCSI target only has the LUNs of its server. */
+  /** Whether Proxmox can create, resize and delete volumes. An iSCSI or NVMe target only has those of its server. */
   readonly canAllocate: boolean;
   /** The formats of new VM disks; `null` if they are unknown. */
   readonly formats: readonly string[] | null;
@@ -75,6 +75,7 @@ const capabilitiesByType = new Map<string | null, StorageCapabilities>([
   ['lvm', { ...blockDevices, migration: 'volumes', rollsBackOnlyToLatest: true }],
   ['iscsi', { ...blockDevices, canAllocate: false }],
   ['iscsidirect', { ...blockDevices, canAllocate: false }],
+  ['nvmeof', { ...blockDevices, canAllocate: false }],
 ]);
 
 /** Returns the capabilities of a storage. */

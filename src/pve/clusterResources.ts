@@ -1,6 +1,7 @@
 import { roundWithHysteresis } from '../base/hysteresis.ts';
 import { mib } from '../base/units.ts';
 import { fieldIndexes, type RowCollector, RowList, type RowValues, valuesOf } from './rowValues.ts';
+import { withDiskContents } from './storageContent.ts';
 import {
   isJsonObject,
   type PveRows,
@@ -188,7 +189,7 @@ export interface PveStorageRow {
   readonly maxBytes: number | null;
   /** `dir`, `lvmthin`, … */
   readonly type: string | null;
-  /** Comma-separated content types. */
+  /** Comma-separated content types, after {@link withDiskContents}. */
   readonly content: string | null;
 }
 
@@ -203,7 +204,7 @@ function parseStorageValues(row: RowValues): PveStorageRow | null {
     shared: readFlag(row[column.shared]),
     ...roundStorageUsage(readNumber(row[column.disk]), readNumber(row[column.maxdisk])),
     type: readText(row[column.plugintype]),
-    content: readText(row[column.content]),
+    content: withDiskContents(readText(row[column.content])),
   };
 }
 

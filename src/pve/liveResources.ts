@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { PveResources } from './clusterResources.ts';
 import { parseResources } from './clusterResources.ts';
+import { pveContent } from './storageContent.ts';
 import type { RawRow } from './values.ts';
 import { isJsonObject, parsePveRows, pveFlag, pveNumber, pveText, readNumber, readObject } from './values.ts';
 
@@ -12,7 +13,7 @@ const storageRow = z.object({
   disk: pveNumber,
   maxdisk: pveNumber,
   shared: pveFlag,
-  content: pveText,
+  content: pveContent,
   plugintype: pveText,
 });
 

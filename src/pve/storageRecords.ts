@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { withDiskContents } from './storageContent.ts';
 import { pveFlag, pveFlagDefaultFalse, pveNumber, pveText } from './values.ts';
 
 /** Schemas for storages and their content. */
@@ -6,6 +7,18 @@ import { pveFlag, pveFlagDefaultFalse, pveNumber, pveText } from './values.ts';
 const pveKey = z
   .union([z.string().min(1), z.literal(1).transform(String)])
   .nullable()
+  .catch(null)
+  .default(null);
+
+/** A sorted list such as `backup=nightly,iso=cds`. Before 9.3, Proxmox returns an object. */
+const pveContentDirectories = z
+  .union([
+    z.string().transform((text) => text.split(',')),
+    z
+      .record(z.string(), z.string())
+      .transform((pairs) => Object.entries(pairs).map((pair) => pair.join('='))),
+  ])
+  .transform((pairs) => pairs.sort().join() || null)
   .catch(null)
   .default(null);
 
@@ -36,8 +49,7 @@ export const pveStorageConfig = z
     options: pveText,
     domain: pveText,
     smbversion: pveText,
-    /** By content type. Proxmox takes a list such as `backup=nightly`, but returns an object. */
-    'content-dirs': z.record(z.string(), z.string()).nullable().catch(null).default(null),
+    'content-dirs': pveContentDirectories,
     preallocation: pveText,
     format: pveText,
     'prune-backups': pveText,
@@ -53,7 +65,13 @@ export const pveStorageConfig = z
     shared: pveFlagDefaultFalse,
     disable: pveFlagDefaultFalse,
   })
-  .transform(({ storage, ...rest }) => ({ name: storage, ...rest }));
+  .transform(({ storage, content, ...rest }) => ({
+    name: storage,
+    content: withDiskContents(content),
+    /** The content types as `pvesm` takes them. */
+    configuredContent: content,
+    ...rest,
+  }));
 
 /** A storage as configured (`/storage`). */
 export type StorageRecord = z.infer<typeof pveStorageConfig>;

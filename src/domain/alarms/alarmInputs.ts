@@ -79,13 +79,13 @@ function nodeOf(source: AlarmSource, recordId: string | null): string | null {
   return 'node' in record ? record.node : null;
 }
 
-/** iSCSI and ESXi report no size, and neither does a backup server to a limited token. Only their status shows that they are back. */
+/** iSCSI, NVMe and ESXi report no size, and neither does a backup server to a limited token. Only their status shows that they are back. */
 function isActiveWithoutSize({ source }: InputContext, recordId: string | null): boolean {
   const record = source.record(recordId ?? '');
   return (
     record !== undefined &&
     'usedRatio' in record &&
-    ['pbs', 'iscsi', 'iscsidirect', 'esxi'].includes(record.type ?? '') &&
+    ['pbs', 'iscsi', 'iscsidirect', 'nvmeof', 'esxi'].includes(record.type ?? '') &&
     record.unresponsiveNodes.length === 0
   );
 }

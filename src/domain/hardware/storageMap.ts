@@ -174,8 +174,10 @@ export class StorageMap {
     if (type === 'rbd' || type === 'cephfs') return [part.distributed('ceph')];
     if (distributedTypes.includes(type ?? '')) return [part.distributed(type ?? '')];
     if (base !== null) return [part.storage(base, null)];
-    // With multipath, a volume group does not name the iSCSI storage below it.
-    const targets = this.site.storages.filter((other) => type === 'lvm' && other.type === 'iscsi');
+    // With multipath, a volume group does not name the iSCSI or NVMe storage below it.
+    const targets = this.site.storages.filter(
+      (other) => type === 'lvm' && ['iscsi', 'nvmeof'].includes(other.type ?? ''),
+    );
     if (targets.length > 0)
       return [part.host(data.id), ...targets.map((target) => part.storage(target.name, null))];
     // A directory can be marked as shared although it is on the nodes' own disks.

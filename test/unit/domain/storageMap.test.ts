@@ -262,12 +262,13 @@ describe('a share for backups', () => {
     assert.deepEqual([fateWith(500), fateWith(480)], ['unknown', 'survives']);
   });
 
-  it('may be lost with a shared volume group if its server is an iSCSI target', () => {
-    const map = buildStorageMap([
-      { name: 'vms', type: 'lvm', isShared: true },
-      dumps,
-      { ...dumps, name: 'luns', type: 'iscsi' },
-    ]);
-    assert.equal(fateOfDumps(map), 'unknown');
-  });
+  for (const type of ['iscsi', 'nvmeof'])
+    it(`may be lost with a shared volume group if its server is an ${type} target`, () => {
+      const map = buildStorageMap([
+        { name: 'vms', type: 'lvm', isShared: true },
+        dumps,
+        { ...dumps, name: 'luns', type },
+      ]);
+      assert.equal(fateOfDumps(map), 'unknown');
+    });
 });

@@ -27,6 +27,7 @@ const networkTypes = [
   'cephfs',
   'iscsi',
   'iscsidirect',
+  'nvmeof',
   'zfs',
   'drbd',
 ];
@@ -66,7 +67,6 @@ export function toStorageConfig(record: StorageRecord): StorageConfig {
   const { name, type, content, port, datastore, namespace, fingerprint, username } = record;
   const key = record['encryption-key'];
   const address = record.server ?? record.portal ?? record.monhost;
-  const directories = Object.entries(record['content-dirs'] ?? {}).map((pair) => pair.join('='));
   const isShared = record.shared === true || networkTypes.includes(type ?? '');
   return {
     name,
@@ -92,14 +92,14 @@ export function toStorageConfig(record: StorageRecord): StorageConfig {
     username,
     instanceId: null,
     options: {
-      content: content?.split(',').sort().join() ?? null,
+      content: record.configuredContent?.split(',').sort().join() ?? null,
       pool: record.pool,
       thinpool: record.thinpool,
       is_mountpoint: record.is_mountpoint,
       options: type === 'nfs' ? record.options : null,
       domain: record.domain,
       smbversion: record.smbversion,
-      'content-dirs': directories.sort().join() || null,
+      'content-dirs': record['content-dirs'],
       sparse: record.sparse ? '1' : null,
       disable: record.disable ? '1' : null,
       'snapshot-as-volume-chain': record['snapshot-as-volume-chain'] ? '1' : null,

@@ -153,7 +153,7 @@ function mayBeMount({ storage, type }: PveStorageRow): boolean {
 function isUnreportedPlugin({ status, type }: PveStorageRow): boolean {
   return (
     status !== 'available' &&
-    !/^(?:dir|btrfs|nfs|cifs|glusterfs|lvm|iscsi|iscsidirect|zfs|esxi)$/.test(type ?? 'dir')
+    !/^(?:dir|btrfs|nfs|cifs|glusterfs|lvm|iscsi|iscsidirect|nvmeof|zfs|esxi)$/.test(type ?? 'dir')
   );
 }
 

@@ -60,7 +60,7 @@ export const knownWords = `
   more most mount mounted mountoptions move moved moves mp mqueuefs ms msg mtu must n name namespace nas native nbd
   near nearfull need needed needs negative nehalem nesting net netdev netout network never new next nextid nfs nfs3
   nfs4 ni nixos no noatime nobackfill node nodes nodown nofailback noin non nonboot none noout norebalance norecover
-  noscrub not notes notice notification notsx noup nov now ns ntfs ntp ntpd ntpsec null nullfs number numeric nvme o
+  noscrub not notes notice notification notsx noup nov now ns ntfs ntp ntpd ntpsec null nullfs number numeric nvme nvmeof o
   object objects oct of off offline offset ok old oldest omv on once one online only op open openid openmediavault
   opensuse openvz operator ops opt opteron options or order origin osd osdid osdmap osds osinfo other out outdated
   output overdue overlay ovmf ovs ovsbond ovsbridge ovsintport ovsport own owner ownership p pacific package packages

@@ -28,7 +28,9 @@ export const clusterStorageSchema = lazyObject(() => ({
   content: z
     .array(z.string())
     .catch([])
-    .describe('The allowed content types: `images`, `rootdir`, `backup`, `iso`, …'),
+    .describe(
+      'The allowed content types, such as `images`, `rootdir` and `backup`. `vm-vol` also lists `images`, and `ct-vol` also lists `rootdir`.',
+    ),
   usedRatio: lenientNumber.describe('Usage from 0 to 1, rounded to whole percent. `null` if not reported.'),
   maxBytes: lenientNumber.describe('Rounded to three digits, so that it rarely changes.'),
   reservedBytes: z

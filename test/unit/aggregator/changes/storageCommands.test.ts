@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { storageCommands } from '../../../../src/aggregator/changes/workflows/recovery/storageCommands.ts';
 import { toStorageConfig } from '../../../../src/aggregator/collect/storage/storageSites.ts';
 import { pveStorageConfig } from '../../../../src/pve/storageRecords.ts';
+import { recordedData } from '../../../support/datacenterReplies.ts';
 
 const stepFor = (row: object) =>
   storageCommands([toStorageConfig(pveStorageConfig.parse({ storage: 'old', content: 'images', ...row }))]);
@@ -26,6 +27,17 @@ describe('the commands for former storages', () => {
     assert.deepEqual(stepFor({ type: 'nfs', content: 'backup', ...row }).commands, [
       'pvesm add nfs old --server nas --export /pve --options vers=4.2 --content backup --content-dirs backup=nightly',
     ]);
+  });
+
+  it('keep the volume types and the directories that Proxmox VE 9.3 reports', () => {
+    const row = (recordedData('/storage') as { storage: string }[]).find(
+      ({ storage }) => storage === 'ctonly',
+    );
+    assert.equal(toStorageConfig(pveStorageConfig.parse(row)).holdsDisks, true);
+    assert.match(
+      stepFor(row ?? assert.fail()).commands.join(),
+      / --content backup,ct-vol --content-dirs backup=nightly,iso=cds$/,
+    );
   });
 
   it('keep the domain and version of a CIFS share, whose mount options are not saved', () => {
