@@ -77,7 +77,7 @@ export const pveApi = {
   /** Omits the guests and storages that the token may not audit. */
   resources: defineReader('/cluster/resources', parseLiveResources, ['type']),
   options: defineReader('/cluster/options', parseDatacenterOptions),
-  /** With `vmid`, it fails with 400 if any guest has that VMID, including one that the token cannot see. */
+  /** With `vmid`, use `readVmidState`, which interprets its errors. */
   nextVmid: defineReader('/cluster/nextid', readPositiveInteger, ['vmid']),
   configNodes: defineListReader('/cluster/config/nodes', pveConfigNode),
   qdevice: defineReader('/cluster/config/qdevice', (data) => pveQdevice.safeParse(data ?? {}).data ?? null),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { consequenceMessages } from '../../../src/aggregator/changes/checks/consequences/consequenceMessages.ts';
 import { harmfulValueMessages } from '../../../src/aggregator/changes/checks/documentEntries/harmfulValueMessages.ts';
-import { guestStepMessages } from '../../../src/aggregator/changes/workflows/operations/guestStepMessages.ts';
+import { preflightMessages } from '../../../src/aggregator/changes/checks/feasibility/preflightMessages.ts';
 import type { GuestPayload } from '../../../src/contract/intent/guestPayload.ts';
 import { parseRemovalDate, removalDateIn } from '../../../src/domain/snapshots/removalDate.ts';
 import { formMessages } from '../../../src/ui/forms/formMessages.ts';
@@ -200,7 +200,7 @@ describe('forms', () => {
     await flows.until(() => flows.context.model.guest(id(776))?.name === 'original');
     const form = await open('guest.clone', id(776));
     await form.fill({ name: 'copy-4', vmid: '101' });
-    assert.match(form.notices('vmid'), messagePattern(guestStepMessages.cloneVmidTaken));
+    assert.match(form.notices('vmid'), messagePattern(preflightMessages.vmidTaken));
     await form.submit({
       vmid: '777',
       storage: 'local-zfs',

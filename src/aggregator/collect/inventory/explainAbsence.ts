@@ -1,6 +1,6 @@
-import { HttpFailure } from '../../../http/httpFailure.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveGet } from '../../../pve/api/reader.ts';
+import { isVacant, readVmidState } from '../../../pve/api/readVmidState.ts';
 import { hasPrivilege } from '../../../pve/permissions.ts';
 
 /** Asks Proxmox why an object is missing from the resource list. Both functions reject if a request fails. */
@@ -10,12 +10,9 @@ export type AbsenceCause = 'removed' | 'hidden' | 'unknown';
 
 /** Checks the guest's VMID, which Proxmox reports as taken regardless of the caller's privileges. */
 export async function explainMissingGuest(get: PveGet, vmid: number): Promise<AbsenceCause> {
-  try {
-    return (await pveApi.nextVmid.read(get, { vmid })) === vmid ? 'removed' : 'unknown';
-  } catch (error) {
-    if (error instanceof HttpFailure && error.httpStatus === 400) return 'hidden';
-    throw error;
-  }
+  const state = await readVmidState(get, vmid);
+  if (isVacant(state)) return 'removed';
+  return state === 'inUse' ? 'hidden' : 'unknown';
 }
 
 /** Reads the privileges before the configuration, so that access that returns in between is not taken as a deletion. */

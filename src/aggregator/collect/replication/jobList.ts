@@ -7,6 +7,7 @@ import type { ReplicationJob } from '../../../contract/model/storage/replication
 import { orNull } from '../../../http/orNull.ts';
 import { holdsPrivilege } from '../../../pve/api/holdsPrivilege.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import { isVacant, readVmidState } from '../../../pve/api/readVmidState.ts';
 import {
   type PveReplicationJob,
   pveReplicationJob,
@@ -186,8 +187,7 @@ export class JobList {
     const jobs = [...rows];
     for (const job of vanished) {
       const isVisible = await holdsPrivilege(get, `/vms/${job.guest}`, 'VM.Audit');
-      if (!isVisible && (await orNull(pveApi.nextVmid.read(get, { vmid: job.guest }))) === null)
-        jobs.push(job);
+      if (!isVisible && !isVacant(await orNull(readVmidState(get, job.guest)))) jobs.push(job);
     }
     return jobs;
   }

@@ -1,9 +1,7 @@
 import * as z from 'zod';
 import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
-import { pveApi } from '../../../pve/api/pveApi.ts';
 import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
-import { isVmidFree } from '../../changes/facts/cluster/vmidAvailability.ts';
 import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { listRows, nullIfUnavailable, relationId } from '../../netbox/read/listRows.ts';
@@ -28,15 +26,10 @@ export async function reserveVmid(
   reserved: Set<number>,
   netbox: { readonly client: NetBoxClient; readonly links: ClusterLinks },
 ): Promise<number> {
-  const lowest = await pveApi.nextVmid.read(cluster.api);
-  const avoided = await new ClusterProbe(cluster.api).reservedVmids();
-  for (let vmid = lowest; vmid < lowest + maxCandidates; vmid += 1) {
-    if (
-      reserved.has(vmid) ||
-      avoided.has(vmid) ||
-      (vmid !== lowest && !(await isVmidFree(cluster.api, vmid)))
-    )
-      continue;
+  const probe = new ClusterProbe(cluster.api);
+  for (let count = 0, vmid = 0; count < maxCandidates; count += 1) {
+    vmid = await probe.nextVmid(reserved, vmid + 1);
+    if ((await probe.vmidState(vmid)) !== 'available') break;
     const recorded = (await nullIfUnavailable(readVmsWithVmid(netbox.client, vmid))) ?? [];
     // Another request may have reserved it meanwhile.
     if (reserved.has(vmid) || recorded.some((vm) => netbox.links.candidates(vm)?.includes(cluster.key)))

@@ -109,6 +109,7 @@ async function planClone(target: FormTarget, guest: Guest, clone: Clone): Promis
   const steps = cloneSteps(guest, clone);
   const notices: PlanNotice[] = await checkSteps(target, steps, {
     vmid_taken: 'vmid',
+    vmid_not_allowed: 'vmid',
     storage_not_allowed: 'storage',
   });
   if (shouldStart && (link ?? clone.address) === undefined)

@@ -6,6 +6,7 @@ import type { PreparedCall } from '../../execution/guestCalls/preparedCall.ts';
 import { resizeCalls } from '../../execution/guestCalls/resizeCalls.ts';
 import { type ClusterFacts, hasArmCpu } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
+import { newVmidFindings } from '../feasibility/newVmidFindings.ts';
 import { outageFindings } from '../feasibility/outageFindings.ts';
 import { reusedVmidFindings } from '../feasibility/reusedVmidFindings.ts';
 import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
@@ -59,9 +60,11 @@ export async function prepareCreate(
         'vmid',
       ),
     );
-  else if (!(await probe.isVmidFree(vmid)))
-    findings.push(blocked('vmid_taken', planFindingMessages.vmidTakenByHiddenGuest({ vmid }), 'vmid'));
-  else findings.push(...reusedVmidFindings(vmid, await probe.backedUpVmids()));
+  else
+    findings.push(
+      ...(await newVmidFindings(probe, vmid, planFindingMessages.vmidTakenByHiddenGuest({ vmid }))),
+    );
+  if (findings.length === 0) findings.push(...reusedVmidFindings(vmid, await probe.backedUpVmids()));
   findings.push(
     ...nodeFindings(facts, node, true).filter(
       ({ code }) => code !== 'maintenance_unknown' || !probe.api.onlyMyGuests,

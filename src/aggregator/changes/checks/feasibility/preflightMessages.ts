@@ -48,6 +48,13 @@ export const preflightMessages = defineFindings('preflight', {
   forPrivilegedContainer: 'a privileged container',
   forCloning: 'cloning',
   vmCannotStart: 'The VM will not start on {node}. {reason}',
+  vmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
+  vmidUsedBefore:
+    'VMID {vmid} was used before, and the datacenter enforces unique VMIDs. Choose another VMID, or change the option next-id in Proxmox (Datacenter > Options).',
+  vmidOutOfRange:
+    'VMID {vmid} is outside the range that the datacenter enforces. Choose another VMID, or change the option next-id in Proxmox (Datacenter > Options).',
+  vmidRefused:
+    'Proxmox refuses VMID {vmid} for a new guest. Choose another VMID, or run "pvesh get /cluster/nextid --vmid {vmid}" on a node to see why.',
   forNewGuest: 'a new guest',
   nodeOutOfService: '{reason} Wait until the node is back in service, or choose another node.',
   forOperation: 'this operation',

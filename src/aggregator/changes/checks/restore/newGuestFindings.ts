@@ -4,6 +4,7 @@ import { guestLabel } from '../../../../contract/guestName.ts';
 import { bindMountsOf, type NewGuestOptions, newGuestCall } from '../../execution/guestCalls/restoreCall.ts';
 import { haStateOf } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
+import { newVmidFindings } from '../feasibility/newVmidFindings.ts';
 import { outageFindings } from '../feasibility/outageFindings.ts';
 import { preflightMessages } from '../feasibility/preflightMessages.ts';
 import { missingPrivilegeFindings } from '../feasibility/privilegeFindings.ts';
@@ -33,9 +34,9 @@ export async function newGuestFindings(
   const { listEntry, config } = backup;
   const skippedKeys = options.skip_bind_mounts === true ? bindMountsOf(backup) : [];
   const allocateRequirement = { privileges: ['VM.Allocate'], paths: [`/vms/${vmid}`] } as const;
-  const [facts, isFree, orphans, ...checkResults] = await Promise.all([
+  const [facts, refusals, orphans, ...checkResults] = await Promise.all([
     readRestoreFacts(probe, target.node),
-    probe.isVmidFree(vmid),
+    newVmidFindings(probe, vmid),
     probe.orphanedVolumes(target.node),
     outageFindings(probe, target.node),
     missingPrivilegeFindings([{ ...allocateRequirement, purpose: preflightMessages.forNewGuest() }], probe),
@@ -44,7 +45,8 @@ export async function newGuestFindings(
   ]);
   const findings: CheckResult[] = [];
   const haState = haStateOf(facts, vmid);
-  if (!isFree) findings.push(blocked('vmid_taken', restoreMessages.vmidTaken({ vmid }), 'vmid'));
+  const isFree = refusals.length === 0;
+  if (!isFree) findings.push(...refusals);
   else if (haState === undefined) findings.push(await unknownHaFinding(probe, vmid));
   else if (haState !== null) findings.push(blocked('vmid_in_ha', restoreMessages.vmidInHa({ vmid }), 'vmid'));
   const volumes = orphans.byVmid

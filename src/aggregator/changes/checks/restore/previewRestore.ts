@@ -167,7 +167,7 @@ async function suggestVmid(
   ownVmid: number | null,
   otherVmids: ReadonlySet<number | null>,
 ): Promise<number> {
-  if (ownVmid !== null && ownVmid >= 100 && (await probe.isVmidFree(ownVmid))) return ownVmid;
+  if (ownVmid !== null && ownVmid >= 100 && (await probe.vmidState(ownVmid)) === 'available') return ownVmid;
   return probe.nextVmid(otherVmids);
 }
 

@@ -129,7 +129,6 @@ export const restoreMessages = defineFindings('restore', {
     'Bridge {bridge} is missing on {node}. The guest will not start until you change its network settings.',
   ),
 
-  vmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
   vmidHasVolumes: weakens(
     'Old disks',
     'May be deleted with the restored guest',

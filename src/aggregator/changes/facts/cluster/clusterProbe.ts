@@ -13,6 +13,7 @@ import { orNull } from '../../../../http/orNull.ts';
 import { holdsPrivilege } from '../../../../pve/api/holdsPrivilege.ts';
 import type { GuestAddress } from '../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { isVacant, type VmidState } from '../../../../pve/api/readVmidState.ts';
 import { acceptsVlans, bridgeMtu } from '../../../../pve/bridgeCapabilities.ts';
 import { type ParsedGuestConfig, parseGuestConfig } from '../../../../pve/guestConfig.ts';
 import { zfsCacheBytesOf } from '../../../../pve/nodeDisks.ts';
@@ -45,7 +46,7 @@ import {
 import { linkedClones, type TemplateDisks } from './linkedClones.ts';
 import { isShuttingDown } from './nodeActivity.ts';
 import { readTagRules, type TagRules } from './tagRules.ts';
-import { isVmidFree, readNextVmid } from './vmidAvailability.ts';
+import { checkVmid, findVmid, readNextVmid } from './vmidAvailability.ts';
 
 /** Cached reads of the live cluster for one plan or check. */
 
@@ -55,8 +56,6 @@ export interface StorageFile {
   readonly sizeBytes: number | null;
 }
 
-/** The maximum number of VMIDs to test. Each needs a request, because the token may not see every guest. */
-const maxVmidChecks = 20;
 const maxFilteredListings = 3;
 
 /**
@@ -150,9 +149,14 @@ export class ClusterProbe {
     return this.#memoize(`status ${node} ${kind} ${vmid}`, () => readGuestStatus(this.api, node, kind, vmid));
   }
 
-  /** Returns whether a VMID is free, also considering guests that the token cannot see. Rejects with `HttpFailure`. */
-  isVmidFree(vmid: number): Promise<boolean> {
-    return this.#memoize(`vmid-free ${vmid}`, () => isVmidFree(this.api, vmid));
+  /** Returns whether a guest has a VMID, and whether a new guest may take it. Rejects with `HttpFailure`. */
+  vmidState(vmid: number): Promise<VmidState> {
+    return this.#memoize(`VMID ${vmid}`, () => checkVmid(this.api, vmid));
+  }
+
+  /** Returns whether no guest has a VMID, including those that the token cannot see. Rejects with `HttpFailure`. */
+  async isVmidFree(vmid: number): Promise<boolean> {
+    return isVacant(await this.vmidState(vmid));
   }
 
   /** Reads the MAC addresses of the guests of all clusters. */
@@ -190,8 +194,8 @@ export class ClusterProbe {
   }
 
   /**
-   * Returns the next free VMID that is not reserved. The result is cached, so later checks with this probe agree with it.
-   * If none is found, returns a used VMID, which those checks then reject. Rejects with `HttpFailure`.
+   * Returns the next available VMID that is not reserved. The result is cached, so later checks with this probe agree.
+   * If none is found, returns a VMID that those checks then reject. Rejects with `HttpFailure`.
    */
   async nextVmid(
     excluded: Pick<ReadonlySet<number | null>, 'has'> = new Set(),
@@ -202,12 +206,11 @@ export class ClusterProbe {
       this.facts(),
       this.reservedVmids(),
     ]);
-    let vmid = Math.max(lowest, minimum);
-    for (let checks = 0; checks < maxVmidChecks; checks += 1, vmid += 1) {
-      while (excluded.has(vmid) || guests.has(vmid) || reserved.has(vmid)) vmid += 1;
-      if (await this.isVmidFree(vmid)) return vmid;
-    }
-    return vmid - 1;
+    return findVmid(
+      Math.max(lowest, minimum),
+      (vmid) => excluded.has(vmid) || guests.has(vmid) || reserved.has(vmid),
+      async (vmid) => (guests.has(vmid) ? 'inUse' : this.vmidState(vmid)),
+    );
   }
 
   /**
@@ -293,6 +296,14 @@ export class ClusterProbe {
   /** Returns whether a node is known to support a TPM state in the qcow2 format, as Proxmox VE 9.1 does. */
   async supportsQcow2Tpm(node: string): Promise<boolean> {
     return (await this.isOlderThan(node, '9.1.0')) === false;
+  }
+
+  /**
+   * Returns whether a node is known to have the stricter checks of Proxmox VE 9.3 for cloud-init, rollbacks and protected
+   * containers. pve-manager 9.2.29 is the first that requires packages with all of them.
+   */
+  async hasStricterGuestChecks(node: string): Promise<boolean> {
+    return (await this.isOlderThan(node, '9.2.29')) === false;
   }
 
   /** Returns whether a node's Proxmox VE is older than a release; `null` when its version cannot be read. */

@@ -1,24 +1,28 @@
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
+import { isVacant, readVmidState, type VmidState } from '../../../../pve/api/readVmidState.ts';
 import type { ClusterApi } from '../clusterAccess.ts';
 import { clusterProbeMessages } from './clusterProbeMessages.ts';
 
-/** Checks whether a VMID is free, and finds the next free one. */
+/** Checks whether a guest has a VMID, and finds one that a new guest may take. */
+
+/** The maximum number of runs of used VMIDs that a search passes. */
+const maxUsedRuns = 20;
+
+/** Reads the state of a VMID. Rejects with `HttpFailure` when the answer is unknown. */
+export async function checkVmid(api: Pick<ClusterApi, 'get'>, vmid: number): Promise<VmidState> {
+  const state = await readVmidState(api, vmid);
+  if (state !== null) return state;
+  throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidVmidCheck({ vmid }));
+}
 
 /**
- * Returns whether no guest in the cluster has this VMID. Absence from the resource list proves nothing, because
- * invalid rows are dropped and Proxmox omits guests that the token cannot see. `/cluster/nextid` considers all
- * guests. Rejects with `HttpFailure` when the answer is unknown.
+ * Returns whether no guest in the cluster has this VMID, which does not mean that a new guest may take it. Absence from
+ * the resource list proves nothing, because invalid rows are dropped and Proxmox omits guests that the token cannot see.
+ * Rejects with `HttpFailure` when the answer is unknown.
  */
 export async function isVmidFree(api: Pick<ClusterApi, 'get'>, vmid: number): Promise<boolean> {
-  try {
-    if ((await pveApi.nextVmid.read(api, { vmid })) === vmid) return true;
-  } catch (error) {
-    if (!(error instanceof HttpFailure)) throw error;
-    if (error.code === 'httpError' && error.httpStatus === 400) return false;
-    throw error;
-  }
-  throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.invalidVmidCheck({ vmid }));
+  return isVacant(await checkVmid(api, vmid));
 }
 
 /** Reads the lowest free VMID within the datacenter's range. It is not reserved. Rejects with `HttpFailure`. */
@@ -26,4 +30,26 @@ export async function readNextVmid(api: Pick<ClusterApi, 'get'>): Promise<number
   const vmid = await pveApi.nextVmid.read(api);
   if (vmid >= 100) return vmid;
   throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.noFreeVmid());
+}
+
+/**
+ * Returns a VMID from `first` on that is available and not skipped. If it finds none, it returns one that is not skipped,
+ * and whose state says why.
+ */
+export async function findVmid(
+  first: number,
+  isSkipped: (vmid: number) => boolean,
+  stateOf: (vmid: number) => Promise<VmidState>,
+): Promise<number> {
+  const isUsed = async (vmid: number) => ['inUse', 'usedBefore'].includes(await stateOf(vmid));
+  let vmid = first;
+  for (let runs = 0; ; runs += 1) {
+    while (isSkipped(vmid)) vmid += 1;
+    if (runs === maxUsedRuns || !(await isUsed(vmid))) return vmid;
+    // With unique VMIDs, a run can have thousands, and each check is a request.
+    let step = 1;
+    for (; await isUsed(vmid + step); step *= 2) vmid += step;
+    for (step /= 2; step >= 1; step /= 2) if (await isUsed(vmid + step)) vmid += step;
+    vmid += 1;
+  }
 }

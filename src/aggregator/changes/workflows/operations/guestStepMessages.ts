@@ -42,6 +42,8 @@ export const guestStepMessages = defineFindings('guestStep', {
     '{guest} is running, and Proxmox cannot clone a running container. Shut it down first.',
 
   diskMoveCanceled: 'The disk was not moved. Check the target storage for a partial copy.',
+  containerProtected:
+    '{guest} is protected, so Proxmox will not move its volumes. Turn off its protection first.',
   containerNotStopped:
     '{guest} is {status}. Volumes can only be moved while the container is stopped. Shut it down first.',
   poolExists: 'The pool {pool} exists.',
@@ -97,7 +99,6 @@ export const guestStepMessages = defineFindings('guestStep', {
   configured: 'Settings changed.',
   alreadyConfigured: 'The guest already has these settings.',
   settingsPending: 'These settings are already saved. If they are pending, stop and start the guest.',
-  cloneVmidTaken: 'VMID {vmid} is in use. Choose another VMID.',
   linkedCloneStorage:
     'A linked clone stays on the storage of its template. Omit the storage, or make a full clone.',
 });

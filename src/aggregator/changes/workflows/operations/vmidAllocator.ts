@@ -1,9 +1,9 @@
 import type { Disposable } from '../../../../base/lifecycle.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { newVmidFindings } from '../../checks/feasibility/newVmidFindings.ts';
+import { preflightMessages } from '../../checks/feasibility/preflightMessages.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
-import { isVmidFree, readNextVmid } from '../../facts/cluster/vmidAvailability.ts';
 import type { IntentCluster } from '../../facts/clusterAccess.ts';
-import { guestStepMessages } from './guestStepMessages.ts';
 
 /** Allocates VMIDs for clones. */
 
@@ -16,35 +16,25 @@ export interface VmidReservation extends Disposable {
 export class VmidAllocator {
   readonly #reserved = new Set<string>();
 
-  /** Reserves the requested VMID, or else the lowest that is free and has no backups. Rejects with `HttpFailure`. */
-  async reserve(cluster: IntentCluster, requested?: number): Promise<VmidReservation> {
-    if (requested !== undefined) {
-      const reservation = await this.#tryReserve(cluster, requested);
-      if (reservation !== null) return reservation;
-      throw new HttpFailure(
-        'unexpectedShape',
-        cluster.key,
-        guestStepMessages.cloneVmidTaken({ vmid: requested }),
-      );
-    }
-    const { api } = cluster;
-    const avoided = await new ClusterProbe(api).reservedVmids();
-    for (let vmid = await readNextVmid(api); ; vmid += 1) {
-      const reservation = avoided.has(vmid) ? null : await this.#tryReserve(cluster, vmid);
-      if (reservation !== null) return reservation;
-    }
-  }
-
-  async #tryReserve({ key, api }: IntentCluster, vmid: number): Promise<VmidReservation | null> {
+  /** Reserves the requested VMID, or else the next that is available and has no backups. Rejects with `HttpFailure`. */
+  async reserve({ key, api }: IntentCluster, requested?: number): Promise<VmidReservation> {
+    const probe = new ClusterProbe(api);
+    const isReserved = (vmid: number | null): boolean => this.#reserved.has(`${key}/${vmid}`);
+    let vmid: number;
+    // Another step may have reserved it during the search.
+    do vmid = requested ?? (await probe.nextVmid({ has: isReserved }));
+    while (requested === undefined && isReserved(vmid));
+    if (isReserved(vmid))
+      throw new HttpFailure('unexpectedShape', key, preflightMessages.vmidTaken({ vmid }));
     const id = `${key}/${vmid}`;
-    if (this.#reserved.has(id)) return null;
     this.#reserved.add(id);
-    let isFree = false;
     try {
-      isFree = await isVmidFree(api, vmid);
-    } finally {
-      if (!isFree) this.#reserved.delete(id);
+      const [refusal] = await newVmidFindings(new ClusterProbe(api), vmid);
+      if (refusal !== undefined) throw new HttpFailure('unexpectedShape', key, refusal.message);
+    } catch (error) {
+      this.#reserved.delete(id);
+      throw error;
     }
-    return isFree ? { vmid, dispose: () => this.#reserved.delete(id) } : null;
+    return { vmid, dispose: () => this.#reserved.delete(id) };
   }
 }

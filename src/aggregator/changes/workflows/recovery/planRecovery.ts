@@ -267,7 +267,10 @@ async function assignVmids(
       addFindings(draft, blocked('vmid_taken', messages.vmidRepeated({ vmid }), 'new_vmid'));
       continue;
     }
-    vmid ??= !isDrill && !isContested && (await probe.isVmidFree(own)) ? own : await probe.nextVmid(reserved);
+    vmid ??=
+      !isDrill && !isContested && (await probe.vmidState(own)) === 'available'
+        ? own
+        : await probe.nextVmid(reserved);
     reserved.add(vmid);
     assigned.push([draft, vmid]);
   }

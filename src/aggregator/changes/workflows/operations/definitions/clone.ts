@@ -7,6 +7,7 @@ import { orNull } from '../../../../../http/orNull.ts';
 import { type GuestAddress, guestPath } from '../../../../../pve/api/paths.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { cloneSourceFindings } from '../../../checks/feasibility/diskAccessFindings.ts';
+import { newVmidFindings } from '../../../checks/feasibility/newVmidFindings.ts';
 import { preflightMessages } from '../../../checks/feasibility/preflightMessages.ts';
 import { privilegeFindings } from '../../../checks/feasibility/privilegeFindings.ts';
 import { reusedVmidFindings } from '../../../checks/feasibility/reusedVmidFindings.ts';
@@ -157,8 +158,9 @@ async function targetBlocker(
   }: { readonly newid?: string; readonly storage?: string; readonly linked?: boolean },
   api: ClusterApi,
 ): Promise<StepBlocker | null> {
-  if (newid !== undefined && !(await isVmidFree(api, Number(newid))))
-    return { code: 'vmid_taken', message: guestStepMessages.cloneVmidTaken({ vmid: newid }) };
+  const probe = new ClusterProbe(api);
+  const [refusal] = newid === undefined ? [] : await newVmidFindings(probe, Number(newid));
+  if (refusal !== undefined) return refusal;
   if (storage === undefined) return null;
   const code = 'storage_not_allowed';
   if (linked === true) return { code, message: guestStepMessages.linkedCloneStorage() };
