@@ -12,7 +12,7 @@ export function guestOptionsPage(): string[] {
   const head = ['Field', 'Meaning', 'In Proxmox', 'Default', 'Takes effect', 'A plan warns if', 'Privilege'];
   return [
     '# Guest options',
-    'An entry of an [intent document](../guide/documents.md) accepts these options when it creates, clones or updates a guest. The default is the value that Proxmox uses if the option is not set. Cloud-init settings are saved at once, and the VM reads them at its next start.',
+    'An entry of an [intent document](../guide/documents.md) accepts these options when it creates, clones or updates a guest. The default is the value that Proxmox uses if the option is not set. Cloud-init settings are saved at once, and the VM reads them at its next start. Before Proxmox VE 9.3, `VM.Config.Network` is enough for all of them.',
     '## VMs',
     table(head, guestOptions.qemu.filter(({ isRepetition }) => !isRepetition).map(toRow)),
     '## Containers',

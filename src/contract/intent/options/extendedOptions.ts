@@ -67,7 +67,7 @@ const platform = { risks: ['platform'] } as const;
 const device = { ...hardware, codec: codecs.properties };
 const hostDevice = { ...device, risks: ['hostDevice'], formSection: 'devices' } as const;
 const container = { kinds: { lxc: {} } };
-const cloudInit = { privileges: ['VM.Config.Cloudinit', 'VM.Config.Network'], applies: 'running' } as const;
+const cloudInit = { privileges: ['VM.Config.Cloudinit'], applies: 'running' } as const;
 const smbios = (part: string, name: string) =>
   row(
     `smbios1.${part}`,

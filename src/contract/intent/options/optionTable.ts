@@ -460,9 +460,10 @@ export const optionRows = {
 
 const cloudInit = {
   kinds: vm,
-  privileges: ['VM.Config.Cloudinit', 'VM.Config.Network'],
+  privileges: ['VM.Config.Cloudinit'],
   applies: 'running',
 } as const;
+const cloudInitDns = { ...cloudInit, privileges: ['VM.Config.Cloudinit', 'VM.Config.Network'] } as const;
 
 /** The options under `cloud_init`. */
 export const cloudInitRows = {
@@ -528,7 +529,7 @@ export const cloudInitRows = {
     formSection: 'cloudInit',
   },
   search_domain: {
-    ...cloudInit,
+    ...cloudInitDns,
     schema: oneLine.describe('DNS search domain.'),
     codec: codecs.text,
     key: 'searchdomain',
@@ -538,7 +539,7 @@ export const cloudInitRows = {
     formSection: 'cloudInit',
   },
   dns_servers: {
-    ...cloudInit,
+    ...cloudInitDns,
     schema: z.array(oneLine).max(8).describe('Addresses of DNS servers.'),
     codec: codecs.words,
     key: 'nameserver',

@@ -1,8 +1,10 @@
 import { isDiskKey, isNicKey } from '../../../../base/deviceKeys.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
+import { storageOfVolume } from '../../../../base/volumeId.ts';
 import { optionsOfKey } from '../../../../contract/intent/options/guestOptions.ts';
 import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
+import { scriptVolumes } from '../../../../pve/localResources.ts';
 import type { PvePermissions } from '../../../../pve/permissions.ts';
 import { sourceOf } from '../../execution/guestCalls/devices.ts';
 import { mappingPath } from '../../execution/guestCalls/hostDevices.ts';
@@ -34,7 +36,9 @@ export async function privilegeFindings(
 ): Promise<CheckResult[]> {
   // A guest that is created in a pool has the pool's privileges from the start.
   const poolPaths = calls.flatMap(({ params }) => (params.pool === undefined ? [] : `/pool/${params.pool}`));
-  const requirements = calls.flatMap((call) => requirementsOf(kind, call, poolPaths));
+  const requirements: PrivilegeRequirement[] = [];
+  for (const call of calls)
+    requirements.push(...(await withCloudInitRules(requirementsOf(kind, call, poolPaths), call, probe)));
   const isPrivileged = calls.some(({ params }) => params.unprivileged === 0);
   if (isPrivileged && ((await probe.majorVersion()) ?? 0) >= 9)
     requirements.push({
@@ -45,6 +49,29 @@ export async function privilegeFindings(
   const poolFinding = poolPaths.length === 0 ? await missingPoolFinding(requirements, probe) : null;
   if (poolFinding !== null) return [poolFinding];
   return [...(await missingPrivilegeFindings(requirements, probe)), ...(await mappingFindings(calls, probe))];
+}
+
+/** Older versions accept `VM.Config.Network` for all cloud-init settings, and do not check the storage of a snippet. */
+async function withCloudInitRules(
+  requirements: PrivilegeRequirement[],
+  { path, params }: PreparedCall,
+  probe: ClusterProbe,
+): Promise<PrivilegeRequirement[]> {
+  const isCloudInit = ({ privileges }: PrivilegeRequirement) => privileges.join() === 'VM.Config.Cloudinit';
+  if (!requirements.some(isCloudInit)) return requirements;
+  const [, , node = ''] = path.split('/');
+  if (!(await probe.hasStricterGuestChecks(node)))
+    return requirements.map((each) =>
+      isCloudInit(each) ? { ...each, privileges: [...each.privileges, 'VM.Config.Network'] } : each,
+    );
+  const snippets = scriptVolumes(String(params.cicustom ?? '')).map(
+    (volume): PrivilegeRequirement => ({
+      privileges: ['Datastore.AllocateSpace', 'Datastore.Allocate'],
+      paths: [`/storage/${storageOfVolume(volume)}`],
+      purpose: 'cicustom',
+    }),
+  );
+  return [...requirements, ...snippets];
 }
 
 /** Proxmox does not list the privileges that mappings inherit, so each path is read by itself. */
@@ -217,9 +244,7 @@ function requirementsOf(
       const hasDefaultRoot = call === 'create' && kind === 'lxc' && params.rootfs === undefined;
       return [
         ...(call === 'create' ? [guestRequirement(preflightMessages.forNewGuest(), 'VM.Allocate')] : []),
-        ...('cipassword' in params
-          ? [guestRequirement('password_secret', 'VM.Config.Cloudinit', 'VM.Config.Network')]
-          : []),
+        ...('cipassword' in params ? [guestRequirement('password_secret', 'VM.Config.Cloudinit')] : []),
         ...(hasDefaultRoot ? settingRequirements('rootfs', `${params.storage ?? 'local'}:4`) : []),
         ...Object.entries(params)
           .concat(cleared.map((key) => [key, '']))

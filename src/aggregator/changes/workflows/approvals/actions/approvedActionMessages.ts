@@ -5,6 +5,7 @@ export const approvedActionMessages = defineFindings('approvedAction', {
   deletion: 'deletion',
   rollback: 'rollback',
   notDeleted: 'The guest was not deleted.',
+  forResuming: 'resuming the VM from its snapshot',
   notRolledBack: 'The guest was not rolled back.',
   privilegePurpose: 'the {action} of VMID {vmid}',
   resultUnknown: 'The result of the {action} of {guest} in {cluster} is unknown: {reason}.',

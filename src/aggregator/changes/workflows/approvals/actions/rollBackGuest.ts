@@ -4,6 +4,7 @@ import { orNull } from '../../../../../http/orNull.ts';
 import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { parseGuestConfig } from '../../../../../pve/guestConfig.ts';
 import { redactedConfig } from '../../../../../pve/guestDetail.ts';
+import { missingPrivilegeFindings } from '../../../checks/feasibility/privilegeFindings.ts';
 import { lossSince } from '../../../checks/findings/lossFindings.ts';
 import { effectsOfSettings } from '../../../checks/guards/duplicates/runRules.ts';
 import { guardEffects } from '../../../checks/guards/guardEffects.ts';
@@ -75,13 +76,22 @@ export const rollBackGuest: GuardedAction = {
     const isStopped = live.status === 'stopped';
     // A snapshot with memory resumes even a stopped VM.
     const resumes = isStopped && target?.with_memory === true;
+    const probe = new ClusterProbe(api);
+    if (resumes && (await probe.hasStricterGuestChecks(node))) {
+      const purpose = approvedActionMessages.forResuming();
+      const [missing] = await missingPrivilegeFindings(
+        [{ privileges: ['VM.PowerMgmt'], paths: [`/vms/${vmid}`], purpose }],
+        probe,
+      );
+      if (missing !== undefined) return missing;
+    }
     const effects = await effectsOfSettings(
       live.snapshot.config,
       parseGuestConfig(saved).values,
       () => resumes || !isStopped,
     );
     if (resumes || !isStopped) effects.push(resumes ? { kind: 'runGuest' } : { kind: 'stopGuest' });
-    return guardEffects(effects, subject, new ClusterProbe(api));
+    return guardEffects(effects, subject, probe);
   },
 
   mainEffects: ({ target }) => [lossSince('sinceSnapshot', target?.taken_at ?? null)],

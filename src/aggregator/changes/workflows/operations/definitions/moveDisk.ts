@@ -4,6 +4,7 @@ import { moveDisk as declaration } from '../../../../../contract/operate/guest/m
 import type { OptionChoices } from '../../../../../contract/operate/optionChoices.ts';
 import { readVolumeReferences } from '../../../../../pve/volumeReferences.ts';
 import { changeServiceMessages } from '../../../facts/changeServiceMessages.ts';
+import { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import type { ClusterApi } from '../../../facts/clusterAccess.ts';
 import { describeDisk, readDisks } from '../guestDisks.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
@@ -38,6 +39,15 @@ function runningContainerBlocker({ kind, status, vmid, name }: GuestSubject): St
     : null;
 }
 
+async function protectionBlocker(api: ClusterApi, guest: GuestSubject): Promise<StepBlocker | null> {
+  const { node, kind, vmid } = guest;
+  const probe = new ClusterProbe(api);
+  if (kind !== 'lxc' || (await probe.guestConfig(node, kind, vmid)).values.protection !== '1') return null;
+  return (await probe.hasStricterGuestChecks(node))
+    ? { code: 'guest_protected', message: guestStepMessages.containerProtected({ guest: guestLabel(guest) }) }
+    : null;
+}
+
 function listTargets(
   api: ClusterApi,
   { node, kind }: GuestSubject,
@@ -58,7 +68,10 @@ export const moveDisk = guestOperation(declaration, {
     ),
 
   async blocker(guest, { disk: key, storage, keep_original: keepsOriginal }, api) {
-    const stateBlocker = applicabilityBlocker(declaration, guest) ?? runningContainerBlocker(guest);
+    const stateBlocker =
+      applicabilityBlocker(declaration, guest) ??
+      runningContainerBlocker(guest) ??
+      (await protectionBlocker(api, guest));
     if (stateBlocker !== null) return stateBlocker;
     const disk = (await readDisks(api, guest)).find((candidate) => candidate.key === key);
     if (disk === undefined)
