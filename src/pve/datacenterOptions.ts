@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { parsePropertyString } from '../base/propertyString.ts';
 import { parseTagColors } from './tagStyle.ts';
 import type { RawRow } from './values.ts';
-import { isJsonObject, pveFlag, pveText } from './values.ts';
+import { isJsonObject, pveFlag, pveText, readFlag, readNumber, readObject } from './values.ts';
 
 /** Parses `/cluster/options`. */
 
@@ -17,6 +17,8 @@ export interface HaOptions {
 export interface DatacenterOptions {
   /** `null` if they are malformed. */
   readonly ha: HaOptions | null;
+  /** The policy for API tokens, since Proxmox VE 9.3. */
+  readonly tokens: { readonly maxLifetimeSeconds: number | null; readonly allowsExtension: boolean };
   readonly tags: {
     readonly allowsAnyTag: boolean;
     readonly registered: ReadonlySet<string>;
@@ -37,8 +39,13 @@ export function parseDatacenterOptions(options: unknown): DatacenterOptions | nu
   const policy = isJsonObject(access)
     ? access['user-allow']
     : parsePropertyString(String(access ?? '')).pairs.get('user-allow');
+  const tokenPolicy = readObject(options['token-policy']);
   return {
     ha: parseHaOptions(options),
+    tokens: {
+      maxLifetimeSeconds: readNumber(tokenPolicy?.['max-lifetime']),
+      allowsExtension: readFlag(tokenPolicy?.['disallow-expiry-extension']) !== true,
+    },
     tags: {
       allowsAnyTag: policy === undefined || policy === 'free',
       registered: parseTagSet(options['registered-tags']),

@@ -2,7 +2,7 @@ export type Options = Record<string, string>;
 
 /** Splits a simple command into words and `--name value` pairs. Returns `null` for other syntax, or a placeholder. */
 export function parseCommand(line: string): { words: string[]; options: Options } | null {
-  const parts = line.replace(/ 2>\/dev\/null(?: \|\| echo '[^']*')?$/, '').match(/'[^']*'|\S+/g) ?? [];
+  const parts = line.replace(/ 2>\/dev\/null(?: \|\| .*echo '[^']*')?$/, '').match(/'[^']*'|\S+/g) ?? [];
   if (parts.some((part) => !part.startsWith("'") && /[|;&<>$`'"]|^(?:--)?[A-Z]{3,}(?:$|,)/.test(part)))
     return null;
   const rest = parts.map((part) => part.replace(/^'|'$/g, ''));

@@ -13,5 +13,5 @@ export const accessLevelMessages = defineMessages('accessLevel', {
   fullRisk: 'The token itself could delete all data, and change storages, networks and firewalls.',
   logs: 'System logs help to explain failures, and show who changed a VM.',
   logsRisk: 'Every user of Proxbox will be able to read the logs.',
-  tokenNotCreated: 'No token was created. If it already exists, its secret is unchanged.',
+  tokenNotCreated: 'No token was created, for the reason above. An existing token keeps its secret.',
 });

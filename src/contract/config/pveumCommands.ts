@@ -15,6 +15,14 @@ const auditOnlyPaths: Readonly<Record<string, string>> = {
   '/access': 'Sys.Modify',
 };
 
+/** Shell code for the seconds that the datacenter's policy allows a token to last, or else a year. */
+const longestLifetime = `$(pvesh get /cluster/options --output-format json | grep -oP '"max-lifetime":"?\\K\\d+' || echo 31536000)`;
+
+/** Returns shell code for an expiration date. Proxmox compares it with the node's clock. */
+export function expiryIn(seconds: number | string): string {
+  return `$(($(date +%s) + ${seconds}))`;
+}
+
 /** A token's privileges on a path and below it. They replace those that the path would inherit. */
 export interface PathPrivileges {
   readonly path: string;
@@ -37,14 +45,15 @@ export function isDedicatedToken(tokenId: string): boolean {
 
 /**
  * Returns the commands that create a dedicated token. `findPveToken` parses their output. Running them again keeps the
- * token's secret, and removes no privilege.
+ * token's secret, and removes no privilege. The token expires only if the datacenter's policy requires that.
  */
 export function setupBlock({ tokenId, ...choice }: AccessChoice & { readonly tokenId: string }): string {
   const { user, name } = parseId(tokenId);
+  const add = `user token add ${user} ${name} --privsep 1`;
   return (
     toBlock([
       `user add ${user} 2>/dev/null`,
-      `user token add ${user} ${name} --privsep 1 2>/dev/null || echo '${accessLevelMessages.tokenNotCreated()}'`,
+      `${add} 2>/dev/null || pveum ${add} --expire ${expiryIn(longestLifetime)} || echo '${accessLevelMessages.tokenNotCreated()}'`,
     ]) + grantBlock(tokenId, privilegesOf(choice))
   );
 }

@@ -256,6 +256,12 @@ export const healthChecksSchema = lazyObject(() => ({
     z.object({
       id: z.string().describe('The ID of the token or user.'),
       expiresMs: z.number().describe('When it expires, in epoch milliseconds.'),
+      maxExtensionSeconds: z
+        .number()
+        .optional()
+        .describe(
+          "The longest lifetime that the datacenter's policy allows from now on. 0 if it forbids an extension.",
+        ),
     }),
   ).describe("The aggregator's tokens and users that have an expiration date."),
   idleHost: lenientText.describe(

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { accessLevelMessages } from '../../../src/contract/config/accessLevelMessages.ts';
 import { type AccessLevel, accessLevels } from '../../../src/contract/config/accessLevels.ts';
 import {
   dedicatedTokenId,
@@ -11,6 +13,7 @@ import { guestOptions } from '../../../src/contract/intent/options/guestOptions.
 import { operationNames } from '../../../src/contract/operate/operations.ts';
 import { requiredPrivileges } from '../../../src/contract/operate/privileges.ts';
 import { AccessControl } from '../../../src/simulator/auth.ts';
+import { recordedData } from '../../support/datacenterReplies.ts';
 import { Pveum } from '../../support/pveum.ts';
 
 describe('the pveum commands', () => {
@@ -62,6 +65,32 @@ describe('the pveum commands', () => {
   it('name a privilege of version 9 only in a command of its own', () => {
     for (const line of setupBlock({ level: 'full', readsLogs: true, tokenId }).split('\n'))
       if (/VM\.(?:Replicate|GuestAgent)/.test(line)) assert.equal(valuesOf(line, 'privs').length, 1);
+  });
+
+  /** Runs the block with a `pveum` that accepts a token only if `condition` holds, and returns what it prints. */
+  function createToken(options: unknown, condition: string): string {
+    const script = `date() { echo 1000; }
+      pvesh() { echo '${JSON.stringify(options)}'; }
+      pveum() { [ "$2" = token ] || return 0; if ${condition}; then echo "expires=$9"; else echo refused >&2; false; fi; }
+      exec 2>&1
+      ${setupBlock({ level: 'watch', readsLogs: false, tokenId })}`;
+    return spawnSync('bash', [], { input: script, encoding: 'utf8' }).stdout.trim();
+  }
+
+  it('give the token an expiration date only if a policy requires one, and then the latest allowed', () => {
+    const requiresDate = '[ "$8" = --expire ]';
+    assert.deepEqual(
+      [
+        createToken({}, 'true'),
+        createToken({ 'token-policy': { 'require-expiry': 1, 'default-to-max-lifetime': 1 } }, requiresDate),
+        createToken(recordedData('/cluster/options'), requiresDate),
+      ],
+      ['expires=', 'expires=31537000', 'expires=7777000'],
+    );
+  });
+
+  it("show Proxmox's error if no token is created", () => {
+    assert.equal(createToken({}, 'false'), `refused\n${accessLevelMessages.tokenNotCreated()}`);
   });
 
   it('share no user and no role between two tokens', () => {

@@ -1,5 +1,6 @@
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
 import { expiryWarningMs } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { BackgroundCheck, CheckGap, CheckInput, CheckOptions } from '../checks/check.ts';
 import { missingPrivilegeCause, readGaps } from '../checks/check.ts';
@@ -22,11 +23,15 @@ export class CredentialCheck implements BackgroundCheck {
       ...options,
       read: async () => {
         const expirations = await pveApi.expirations.read(get, { full: 1 });
-        return ids.flatMap((id) => {
+        const credentials = ids.flatMap((id) => {
           const expiresMs = expirations.get(id);
           if (expiresMs === undefined) throw new Error(checkMessages.userHidden({ id }));
           return expiresMs === 0 ? [] : { id, expiresMs };
         });
+        const limit = credentials.some(isToken) ? await readExtensionLimit(get) : null;
+        return credentials.map((each) =>
+          limit !== null && isToken(each) ? { ...each, maxExtensionSeconds: limit } : each,
+        );
       },
       intervalMs: (credentials) =>
         credentials.some(({ expiresMs }) => expiresMs - options.clock.now() <= expiryWarningMs)
@@ -50,4 +55,14 @@ export class CredentialCheck implements BackgroundCheck {
       gap.cause === 'failed' ? { ...gap, cause: missingPrivilegeCause(input) } : gap,
     );
   }
+}
+
+function isToken({ id }: { readonly id: string }): boolean {
+  return id.includes('!');
+}
+
+/** Returns `null` without a known policy. The expiration date is worth an alarm even if this read fails. */
+async function readExtensionLimit(get: CheckOptions['get']): Promise<number | null> {
+  const policy = (await orNull(pveApi.options.read(get)))?.tokens;
+  return policy?.allowsExtension === false ? 0 : (policy?.maxLifetimeSeconds ?? null);
 }

@@ -126,7 +126,9 @@ export const monitoringKinds = {
     name: 'Token expiry',
     description: "The aggregator's API token or its user expires within 14 days.",
     severities: ['warning'],
-    remedy: remedy.command('Extend the token or its user by a year.'),
+    remedy: remedy.command(
+      "Extend the token or its user by a year, or as far as the datacenter's policy allows.",
+    ),
     area: 'monitoring',
     order: 495,
     outageRole: 'independent',

@@ -83,6 +83,8 @@ export const checkAlarmMessages = defineMessages('checkAlarm', {
   token: 'API token {id}',
   user: 'User {id}',
   credentialExplanation: 'The cluster cannot be monitored with an expired token or user.',
+  credentialNotExtendable:
+    "The datacenter's policy forbids extending this token. Create a new one with the same roles in Proxmox (Datacenter > Permissions). Enter it with Update Key, or in the server's secrets file.",
   credentialNextStep:
     'Change the expiration date in Proxmox (Datacenter > Permissions), or configure a new token.',
   notChecked: 'Not checked: {checks}',

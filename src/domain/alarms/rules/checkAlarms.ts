@@ -3,6 +3,7 @@ import { formatDayAndTime } from '../../../base/formatTime.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { shellLine } from '../../../base/shellLine.ts';
 import { joinSentences, plainText } from '../../../base/text.ts';
+import { expiryIn } from '../../../contract/config/pveumCommands.ts';
 import { mountMarkName, parseMountMarkName } from '../../../contract/model/alarms/suppressionScope.ts';
 import type { FailingTask, HealthChecks } from '../../../contract/model/healthChecks.ts';
 import type { ActionButton } from '../../../contract/pages/pageElements.ts';
@@ -423,7 +424,8 @@ function credentialAlarms(
   { source, entry, nowMs, due }: AlarmContext,
   { credentials }: HealthChecks,
 ): Alarm[] {
-  return credentials.flatMap(({ id, expiresMs }) => {
+  return credentials.flatMap((credential) => {
+    const { id, expiresMs, maxExtensionSeconds } = credential;
     const remainingMs = source.toLocalTime(entry.connection.id, expiresMs) - nowMs;
     if (!due.hasReached(nowMs + remainingMs - expiryWarningMs)) return [];
     const nodeId = shellNodeOf({ source, entry }, { kind: 'tokenExpiry', recordId: entry.id, guests: [] });
@@ -438,18 +440,30 @@ function credentialAlarms(
           ? dataProtectionAlarmMessages.certificateExpires.message({ duration: formatAge(remainingMs) })
           : dataProtectionAlarmMessages.certificateExpired.message({ age: formatAge(-remainingMs) }),
       explanation: messages.credentialExplanation(),
-      nextStep: messages.credentialNextStep(),
+      nextStep:
+        maxExtensionSeconds === 0 ? messages.credentialNotExtendable() : messages.credentialNextStep(),
       actions:
-        nodeId === null ? [] : commandButtons(nodeId, extendCommand(id, expiresMs), alarmMessages.extend()),
+        nodeId === null ? [] : commandButtons(nodeId, extendCommand(credential), alarmMessages.extend()),
     });
   });
 }
 
-/** Returns the command that extends a token or a user by a year. */
-function extendCommand(id: string, expiresMs: number): string | null {
+/** Returns the command that extends a token or a user by a year, or as far as the datacenter's policy allows. */
+function extendCommand({
+  id,
+  expiresMs,
+  maxExtensionSeconds,
+}: HealthChecks['credentials'][number]): string | null {
   const [user = '', token] = id.split('!');
-  const seconds = Math.round(expiresMs / 1000) + 365 * 86_400;
-  return token === undefined
-    ? shellLine`pveum user modify ${user} --expire ${seconds}`
-    : shellLine`pveum user token modify ${user} ${token} --expire ${seconds}`;
+  const command =
+    token === undefined
+      ? shellLine`pveum user modify ${user}`
+      : shellLine`pveum user token modify ${user} ${token}`;
+  if (command === null || maxExtensionSeconds === 0) return null;
+  const yearSeconds = 365 * 86_400;
+  const expiry =
+    maxExtensionSeconds === undefined
+      ? Math.round(expiresMs / 1000) + yearSeconds
+      : expiryIn(Math.min(maxExtensionSeconds, yearSeconds));
+  return `${command} --expire ${expiry}`;
 }
