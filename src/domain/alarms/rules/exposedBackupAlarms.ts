@@ -106,7 +106,11 @@ function aboutGuests(
 
 function nextStepFor(rows: readonly ExposedBackups[]): string {
   if (rows.some(({ isOwn }) => isOwn)) return messages.otherHostNextStep();
-  if (rows.some(({ isUnlisted }) => isUnlisted)) return messages.unlistedNextStep();
+  const unlisted = rows.filter(({ isUnlisted }) => isUnlisted);
+  if (unlisted.length > 0)
+    return unlisted.every(({ isLost }) => isLost)
+      ? messages.unlistedNextStep()
+      : messages.noLongerListedNextStep();
   return rows.every(({ unproven }) => unproven) ? messages.unprovenNextStep() : messages.nextStep();
 }
 
@@ -122,11 +126,10 @@ function explainOtherGuest(row: ExposedBackups): string[] {
       messages.unproven({ count, guest: guestLabel(row) }),
       (isJobPruning ? messages.unprovenByJob : messages.unprovenByServer)({ job }),
     ];
+  const unlisted = isLost ? messages.unlisted : messages.noLongerListed;
+  const listed = isLost ? messages.lost : messages.notDeleted;
   return [
-    (row.isUnlisted ? messages.unlisted : isLost ? messages.lost : messages.notDeleted)({
-      count,
-      guest: guestLabel(row),
-    }),
+    (row.isUnlisted ? unlisted : listed)({ count, guest: guestLabel(row) }),
     (isJobPruning ? messages.byJob : messages.byServer)({ job }),
   ];
 }

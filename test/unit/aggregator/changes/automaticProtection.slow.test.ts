@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
-import { HttpFailure } from '../../../../src/http/httpFailure.ts';
+import { pruningMessages } from '../../../../src/aggregator/changes/checks/guards/backups/pruningMessages.ts';
+import { exposedBackupMessages } from '../../../../src/domain/alarms/rules/exposedBackupMessages.ts';
 import { local, localZfs, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
+import { releaseOf } from '../../../../src/simulator/world/release.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
+import { rootCommandFor } from '../../../support/alarmLifecycle/rootCommand.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { dayMs, hourMs, minuteMs } from '../../../support/alarmLifecycle/steps.ts';
+import { messagePattern } from '../../../support/messagePattern.ts';
 import { watchSite } from '../../../support/recovery/recover.ts';
 
 describe('the protection of backups without a click', () => {
@@ -50,6 +54,9 @@ describe('the protection of backups without a click', () => {
       await admin.create('lxc', 300, 'test');
       return backups;
     }
+
+    const auditor = [{ path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'Pool.Audit'] }];
+    const upgrade = () => Object.assign(site.actualState, { release: releaseOf('9.3') });
 
     it('covers the newest, and is journaled and announced once', async () => {
       setJob();
@@ -109,17 +116,57 @@ describe('the protection of backups without a click', () => {
     ] as const)
       it(`is replaced by ${isRaised ? 'an' : 'no'} alarm after "${end}" if the token cannot preview a retention`, async () => {
         setJob();
-        site.setPermissions([
-          { path: '/', privileges: ['Sys.Audit', 'VM.Audit', 'Datastore.Audit', 'Pool.Audit'] },
-        ]);
-        site.responseEdits.set('prunePreview', () => {
-          throw new HttpFailure('forbidden', 'pve', 'Permission check failed', { httpStatus: 403 });
-        });
+        site.setPermissions(auditor);
+        upgrade();
         await site.start();
         await site.run(minuteMs);
         await reuseVmid(end);
         await settle();
         assert.equal(alarm()?.summary.includes('wiki') ?? false, isRaised);
+      });
+
+    it('keeps the alarm for a guest that lives on when the token loses the list, until the job is gone', async () => {
+      setJob();
+      upgrade();
+      await site.start();
+      await site.run(minuteMs);
+      await admin.create('lxc', 300, 'wiki');
+      const backup = await backUp();
+      await site.run(3 * minuteMs);
+      await admin.destroy(300);
+      await admin.restore(backup, 301);
+      await site.run(2 * minuteMs);
+      await admin.create('lxc', 300, 'test');
+      await settle();
+      assert.match(alarm()?.summary ?? '', /wiki/);
+      site.setPermissions(auditor);
+      await settle();
+      await settle();
+      assert.equal(alarm()?.nextStep, exposedBackupMessages.noLongerListedNextStep());
+      site.actualState.backupJobs = [];
+      await settle();
+      await settle();
+      assert.equal(alarm(), undefined);
+    });
+
+    for (const [end, reason] of [
+      ['lose', 'other_guest_backups'],
+      ['destroy', null],
+    ] as const)
+      it(`lets root add the next guest to a job only with a caveat, or not at all, after "${end}"`, async () => {
+        site.setPermissions(auditor);
+        upgrade();
+        await site.start();
+        await site.run(minuteMs);
+        await reuseVmid(end);
+        await site.run(3 * minuteMs);
+        const options = { storage: 'nas', schedule: '02:00', retention: 'keep-last=2' };
+        const { command, results, unchecked } = await rootCommandFor(site, [
+          { verb: 'create_backup_job', vmid: 300, options },
+        ]);
+        assert.deepEqual([results[0]?.reason, command === null], [reason, reason !== null]);
+        if (reason === null)
+          assert.ok(unchecked.some((text) => messagePattern(pruningMessages.previewLeftToRoot).test(text)));
       });
 
     it('raises a critical alarm while it fails, and tries again', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { privilegesOf } from '../../../../src/contract/config/accessLevels.ts';
 import { operationRoutes } from '../../../../src/contract/operate/operationRoutes.ts';
 import type { SimBackupJob } from '../../../../src/simulator/world/model.ts';
+import { releaseOf } from '../../../../src/simulator/world/release.ts';
 import { enableWrites } from '../../../support/alarmLifecycle/contradictions.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import { rootCommandFor } from '../../../support/alarmLifecycle/rootCommand.ts';
@@ -156,6 +157,16 @@ describe('the command for root', () => {
     assert.ok(command !== null && unchecked.length > 0);
     withJob({ vmids: [105], retention: 'keep-last=1' })(site);
     assert.equal(await refusalOf(site, steps), 'shorter_retention');
+  });
+
+  it('keeps a shorter retention for an approved request if the token may not preview it', async () => {
+    const site = await open('watch', withJob({ vmids: [100], retention: 'keep-last=5' }));
+    Object.assign(site.actualState, { release: releaseOf('9.3') });
+    const keep = (count: number) => [
+      { verb: 'set_retention', node: target, options: { ...job, retention: `keep-last=${count}` } },
+    ];
+    assert.equal(await refusalOf(site, keep(1)), 'retention_needs_approval');
+    assert.notEqual((await ask(site, keep(9))).command, null);
   });
 
   it('is withheld if a read fails that the token may make', async () => {

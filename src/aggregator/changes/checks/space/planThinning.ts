@@ -41,7 +41,7 @@ export async function planThinning(
   const query = { node, storage: scan.storage.storage, 'prune-backups': retention };
   const refused: number[] = [];
   const rows = await readPruneMarks(probe.api, query, [...facts.guests.values()], refused);
-  if (rows === null || (refused.length > 0 && rows.length === 0)) return null;
+  if (rows === null || rows === 'forbidden' || (refused.length > 0 && rows.length === 0)) return null;
   if (refused.length > 0)
     notes.push(messages.thinningRefused({ vmids: formatNameList(refused.map(String), 6) }));
   const marks = new Map(rows.map(({ volid, mark }) => [volid, mark]));

@@ -10,6 +10,7 @@ import { type JobGuest, readRetention } from '../../checks/guards/backups/jobRet
 import {
   type ListedArchive,
   listEndangered,
+  lostPredecessors,
   type SharedBackups,
   unprotected,
 } from '../../checks/guards/backups/listEndangered.ts';
@@ -54,7 +55,7 @@ export async function readExposure(
       throw error;
     });
     if (found === null) {
-      result.exposed.push(...(await inferExposure(owners, guest, place)));
+      result.exposed.push(...(await inferExposure(owners, known, guest, place)));
       continue;
     }
     const wasExposed = known.exposed.some((row) => row.vmid === vmid && row.storage === storage);
@@ -66,26 +67,25 @@ export async function readExposure(
   return result;
 }
 
-/** Since 9.3, a token that may only watch gets no list of backups. A lost guest that had the VMID may have some. */
+/**
+ * Since 9.3, a token that may only watch gets no list of backups. A lost guest that had the VMID may have some, and so
+ * may a guest whose backups were at risk when they were last listed.
+ */
 async function inferExposure(
   owners: BackupOwners,
+  known: Ownership,
   { vmid, kind }: JobGuest,
   { storage, pruning }: Place,
 ): Promise<Exposure[]> {
   if (pruning === null) return [];
-  return (await owners.registry())
-    .lostWith(vmid, 0)
-    .filter((lost) => lost.kind === kind && !lost.isDismissed && !lost.isReplaced)
-    .map(({ name }) => ({
-      ...pruning,
-      vmid,
-      kind,
-      storage,
-      name: name && redactText(name),
-      count: 0,
-      isLost: true,
-      isUnlisted: true,
-    }));
+  const lost = await lostPredecessors(owners, { vmid, kind });
+  const earlier = known.exposed.filter(
+    (row) => row.vmid === vmid && row.storage === storage && !row.isLost && !row.isOwn,
+  );
+  return [
+    ...lost.map(({ name }) => ({ name: name && redactText(name), isLost: true })),
+    ...earlier.map(({ name }) => ({ name, isLost: false })),
+  ].map((guest) => ({ ...pruning, ...guest, vmid, kind, storage, count: 0, isUnlisted: true }));
 }
 
 async function findPlaces(

@@ -15,6 +15,7 @@ import { checkMessages } from '../../findings/findingMessages.ts';
 import type { Refusal } from '../rules.ts';
 import { hasLeftStorage } from './hasLeftStorage.ts';
 import type { JobGuest } from './jobRetention.ts';
+import { lostPredecessors } from './listEndangered.ts';
 import { listingNodeOf, type Pruning, previewPruning } from './previewPruning.ts';
 import { pruningMessages as messages } from './pruningMessages.ts';
 
@@ -30,6 +31,11 @@ const exposedCode = 'other_guest_backups';
 /** Refuses if the runs of a job would, now or later, remove a backup of another guest that was not deleted on purpose. */
 export async function findExposedBackups(probe: ClusterProbe, pruning: Pruning): Promise<Refusal | null> {
   const { guests } = pruning;
+  if (pruning.isHidden && guests.length > 0) {
+    const { job, storage, retention } = pruning;
+    const text = messages.previewLeftToRoot({ job, storage, retention });
+    probe.api.forRoot?.unchecked.push(explain(checkMessages.pruningUnchecked.finding(), text));
+  }
   const owners = new BackupOwners(probe, pruning.node);
   const blockers = new Map<JobGuest, Refusal>();
   await forEachBounded(guests, maxConcurrentReads, async (guest) => {
@@ -76,6 +82,9 @@ async function checkGuest(
     else doubtful = backup;
   }
   const params = { job, storage, retention, guest: guestLabel(guest) };
+  const [lost] = pruning.isHidden ? await lostPredecessors(owners, guest) : [];
+  if (lost !== undefined)
+    return { code: exposedCode, message: messages.mayPruneLost({ ...params, lost: guestLabel(lost) }) };
   const rival = await findRivalBackup(probe, owners, pruning, guest, exposed);
   if (rival !== undefined)
     return {

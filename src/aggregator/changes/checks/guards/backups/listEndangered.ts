@@ -123,6 +123,16 @@ export function unprotected<Backup extends ListedArchive>(backups: readonly Back
   return backups.filter(({ isProtected }) => !isProtected);
 }
 
+/** Returns the lost guests whose backups a retention counts with those of a guest, if they have any on its storage. */
+export async function lostPredecessors(
+  owners: BackupOwners,
+  { vmid, kind }: Pick<JobGuest, 'vmid' | 'kind'>,
+): Promise<RegisteredGuest[]> {
+  return (await owners.registry())
+    .lostWith(vmid, 0)
+    .filter((lost) => lost.kind === kind && !lost.isDismissed && !lost.isReplaced);
+}
+
 /** A deletion here says nothing about the guest of another host, whose backup the logs lack. */
 async function wasDeleted(
   tasks: TaskHistory,
@@ -146,8 +156,8 @@ function needsOldBackups(
 }
 
 /**
- * Returns the backups of a VMID on a storage. A token that may only watch gets an empty list of backups, but it gets the
- * preview of a retention. Rejects with `HttpFailure`.
+ * Returns the backups of a VMID on a storage. A token that may only watch gets an empty list of backups, but before
+ * Proxmox VE 9.3 it gets the preview of a retention. Rejects with `HttpFailure`.
  */
 export async function listBackupsOfVmid(
   probe: ClusterProbe,

@@ -18,6 +18,8 @@ export interface Pruning {
   readonly storage: string;
   readonly retention: string;
   readonly guests: readonly JobGuest[];
+  /** Set for a command for `root` if the token may not read the preview. It then lists no backups. */
+  readonly isHidden: boolean;
   /** Returns those with a guest's type and VMID, oldest first. The mark is `remove` for one that would go today. */
   backupsOf(guest: JobGuest): (Archive & { readonly mark: string })[];
   /** Like `backupsOf`, including the protected and renamed ones, which no retention removes. */
@@ -77,7 +79,11 @@ export async function previewPruning(
   const unchecked = { code: 'retention_unknown', message: messages.pruningNotChecked({ job: job.id, node }) };
   const storage = job.storage ?? (await orNull(pveApi.backupDefaults.read(api, { node })))?.storage;
   if (retention === null || storage == null) return unchecked;
-  const marks = await readPruneMarks(api, { node, storage, 'prune-backups': retention }, guests);
+  const preview = await readPruneMarks(api, { node, storage, 'prune-backups': retention }, guests);
+  const isHidden = preview === 'forbidden';
+  if (isHidden && api.forRoot === undefined)
+    return { ...unchecked, message: messages.previewHidden({ job: job.id, storage }) };
+  const marks = isHidden ? [] : preview;
   const prunable = marks?.filter(isPrunable);
   if (!prunable?.every(({ type, vmid }) => type !== null && vmid !== null)) return unchecked;
   const byGuest = groupBy(marks ?? [], ({ type, vmid }) => `${type}/${vmid}`);
@@ -86,13 +92,14 @@ export async function previewPruning(
       .map(({ volid, ctime, mark }) => ({ volid, kind, vmid, mark, ctime: ctime ?? 0 }))
       .sort((a, b) => a.ctime - b.ctime);
   const backupsOf = (guest: JobGuest) => allBackupsOf(guest).filter(isPrunable);
-  return { job: job.id, node, storage, retention, guests, backupsOf, allBackupsOf };
+  return { job: job.id, node, storage, retention, guests, isHidden, backupsOf, allBackupsOf };
 }
 
 type PruneQuery = { readonly node: string; readonly storage: string; readonly 'prune-backups': string };
 
 /**
- * Returns Proxmox's marks for at least these guests; `null` if they cannot be read.
+ * Returns Proxmox's marks for at least these guests; `null` if they cannot be read, and `forbidden` if the token
+ * may not read them. Since Proxmox VE 9.3, that needs the privileges of pruning.
  *
  * @param refusedVmids if given, receives the guests whose preview is refused, and the other guests are still read
  */
@@ -103,12 +110,12 @@ export async function readPruneMarks(
   refusedVmids?: number[],
 ) {
   const all = guests.length === 1 ? null : await requestMarks(api, query);
-  if (all !== null && all !== 'refused') return all;
+  if (all !== null && typeof all === 'object') return all;
   // On a backup server, one group of another owner fails the whole list, and many groups exceed the timeout.
   const marks = [];
   for (const { vmid } of guests) {
     const own = await requestMarks(api, query, vmid);
-    if (own === null) return null;
+    if (own === null || own === 'forbidden') return own;
     if (own !== 'refused') marks.push(...own);
     else if (refusedVmids === undefined) return null;
     else refusedVmids.push(vmid);
@@ -122,6 +129,7 @@ export async function requestMarks(api: ClusterApi, query: PruneQuery, vmid?: nu
     return await pveApi.prunePreview.readAll(api, { ...query, vmid }, backupReadTimeoutMs);
   } catch (error) {
     if (!(error instanceof HttpFailure)) throw error;
+    if (error.code === 'forbidden') return 'forbidden';
     return error.message.includes('error pruning backups') ? 'refused' : null;
   }
 }

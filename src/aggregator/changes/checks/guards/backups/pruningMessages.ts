@@ -24,6 +24,12 @@ export const pruningMessages = defineMessages('pruning', {
     'The API token cannot read backups. Check that those on {storage} with the VMID of {guest} are its own, because the job will remove them in time.',
   ownerNotChecked:
     'The job {job} ({retention}) would remove {volume} in time, and it could not be confirmed as a backup of {guest}. Check that the guest and the backup can be read, and that the token has VM.Backup. Otherwise, protect the backup in Proxmox.',
+  previewHidden:
+    'The API token may not see which backups the job {job} would remove from {storage}. Give it Datastore.AllocateSpace on that storage and VM.Backup on the guests, or change the job in Proxmox.',
+  previewLeftToRoot:
+    'The API token may not see which backups the job {job} ({retention}) will remove from {storage}. Check in Proxmox that the backups with the VMIDs of its guests are their own, and that the older ones may go.',
+  mayPruneLost:
+    'New backups of {guest} would make the job {job} ({retention}) remove any backups of {lost} on {storage}, which is lost and had the same VMID. The API token may not list them. Give it Datastore.AllocateSpace and VM.Backup, mark the lost guest as not needed, or use another storage or a job that keeps all backups.',
   pruningNotChecked:
     '{node} could not report which backups the job {job} would remove. Check that node and the storage, or change the job in Proxmox. On a backup server, the user of the storage must own the backups and have Datastore.Prune. Otherwise, keep all backups in the job, and add a prune job on that server.',
   wouldShorten:

@@ -82,9 +82,10 @@ export const retentionRules = {
 
 /** Why a change needs an approved request. Every retention removes each unprotected backup sooner or later. */
 export const unapprovedRules = {
-  existingBackups({ before, prunings, affected }) {
-    for (const { guests, backupsOf, retention, storage } of prunings) {
-      const guest = guests.find((each) => affected.includes(each) && backupsOf(each).length > 0);
+  existingBackups({ before, prunings, affected, added }) {
+    for (const { guests, backupsOf, isHidden, retention, storage } of prunings) {
+      const hasBackups = (each: JobGuest) => (isHidden ? !added.includes(each) : backupsOf(each).length > 0);
+      const guest = guests.find((each) => affected.includes(each) && hasBackups(each));
       if (guest === undefined) continue;
       const format = before === undefined ? messages.newJobNeedsApproval : messages.needsApproval;
       return {
@@ -135,7 +136,9 @@ export async function readRetentionFacts(
   }
   const prunings = previews.filter((preview) => 'backupsOf' in preview);
   const keepsLess =
-    (await mayKeepLess(probe, { before: previous, after })) || (await removesMore(probe, previous, prunings));
+    (await mayKeepLess(probe, { before: previous, after })) ||
+    (await removesMore(probe, previous, prunings)) ||
+    (prunings.some(({ isHidden }) => isHidden) && mayDisplace(edit));
   return {
     ...edit,
     ...jobsBeside(after, jobs),

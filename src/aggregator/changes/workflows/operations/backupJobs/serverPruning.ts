@@ -28,7 +28,7 @@ export async function readServerPruning(
   let isDenied = false;
   for (const vmid of [...vmids].slice(0, maxPreviews)) {
     const marks = await requestMarks(probe.api, { node, storage, 'prune-backups': 'keep-last=1' }, vmid);
-    if (marks === null) break;
+    if (marks === null || marks === 'forbidden') break;
     if (marks === 'refused') isDenied = true;
     else if (marks.length > 0) return { hasPruneJob, isDenied: false };
   }
