@@ -4,6 +4,7 @@ import { compareCodeUnits, type ServiceRecord } from '../haRecords.ts';
 import { type ClusterSnapshot, isIgnored } from './clusterSnapshot.ts';
 import { isExpectedToRun } from './maintenanceState.ts';
 import { predictionMessages } from './predictionMessages.ts';
+import { recoveryObstacle } from './recoveryObstacle.ts';
 import type { ReportedServices } from './reportedServices.ts';
 import { explainNoEligibleNode } from './ruleViolations.ts';
 import { availableNodes, SimulatedRound } from './simulatedRound.ts';
@@ -83,13 +84,8 @@ function servicesToRecover(
     if (reportedRecord?.node === undefined || !offlineStates.has(reportedRecord.node)) return [];
     const { target: _, ...record } = reportedRecord;
     const { state, node } = record;
-    const isSkipped =
-      state === 'error' ||
-      state === 'freeze' ||
-      // A stopped service on a node in maintenance waits for the node to return.
-      (state === 'stopped' &&
-        (round.configs[sid]?.state === 'disabled' || offlineStates.get(node ?? '') === 'maintenance'));
-    return isSkipped ? [] : [{ sid, record }];
+    const isInMaintenance = offlineStates.get(node ?? '') === 'maintenance';
+    return recoveryObstacle(state, round.configs[sid]?.state, isInMaintenance) ? [] : [{ sid, record }];
   });
 }
 

@@ -9,6 +9,7 @@ import { Site } from '../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../support/alarmLifecycle/siteOptions.ts';
 import {
   crash,
+  enterMaintenance,
   isolate,
   minuteMs,
   nodeOf,
@@ -175,6 +176,35 @@ describe('recovering guests with their shared disks', function () {
     pasteBlock(started);
     assert.equal((await finishRecovery(site, started)).state, 'succeeded');
     assert.deepEqual([isRunning(102), haState()], [false, 'stopped']);
+  });
+
+  describe('an HA guest that is stopped', () => {
+    const stop: Step = [
+      (site) => site.operatorApi.write('PUT', '/cluster/ha/resources/vm:102', { state: 'stopped' }),
+      wait(minuteMs),
+    ];
+
+    for (const start of [false, true])
+      it(`is moved${start ? ' and started' : ''} if its node has failed in maintenance mode`, async () => {
+        await open([stop, enterMaintenance(2), wait(minuteMs), powerOff(2), wait(6 * minuteMs)]);
+        assert.equal(nodeOf(site, 102), lostNode);
+        const started = await begin({ guests: [{ vmid: 102, start }] });
+        pasteBlock(started);
+        const run = await finishRecovery(site, started);
+        await site.run(minuteMs);
+        assert.deepEqual(
+          [run.state, isRunning(102), haState()],
+          ['succeeded', start, start ? 'started' : 'stopped'],
+        );
+        assert.notEqual(nodeOf(site, 102), lostNode);
+      });
+
+    it('is left to HA otherwise', async () => {
+      await open([stop, powerOff(2), wait(30_000)]);
+      assert.equal(guestOf(await planFor(site, moveGuests), 102).status, 'standby');
+      await site.run(6 * minuteMs);
+      assert.notEqual(nodeOf(site, 102), lostNode);
+    });
   });
 
   const bindings = {

@@ -1,5 +1,6 @@
 import type { GuestProfile, ProfileDisk } from '../../../../contract/model/guests/guestProfile.ts';
 import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
+import { recoveryObstacle } from '../../../../ha/prediction/recoveryObstacle.ts';
 import type { StartNeed } from '../../../../pve/startNeeds.ts';
 import { blocked, note, warning } from '../../checks/findings/checkResult.ts';
 import { guardLostNode } from '../../checks/guards/duplicates/lostNodeRules.ts';
@@ -62,20 +63,21 @@ export async function selectMoves(context: PlanContext, drafts: readonly GuestDr
   }
 }
 
-/** HA recovers every resource of a failed node, unless it is frozen, disabled or in the error state. */
+/** A stopped resource that waits for a node in maintenance mode needs only the move, because HA corrects its node. */
 function applyHaState({ facts }: PlanContext, draft: GuestDraft, move: Move, requested: string): void {
-  const state = facts.guests.get(draft.guest.vmid)?.haState ?? null;
-  if (state === 'freeze') {
+  const obstacle = recoveryObstacle(
+    facts.guests.get(draft.guest.vmid)?.haState ?? requested,
+    requested,
+    facts.nodes.some(({ name, maintenance }) => name === move.from && maintenance === true),
+  );
+  if (obstacle === null) standBy(draft, messages.leftToHa.finding());
+  else if (obstacle === 'freeze') {
     const idle = requested === 'disabled' ? requested : 'stopped';
     move.haState = draft.start ? 'started' : idle;
     if (!draft.start && requested !== idle)
       addFindings(draft, warning('ha_will_stop', messages.haWillStop.finding(), 'start'));
-  } else if (state === 'error' || requested === 'disabled')
-    addFindings(
-      draft,
-      blocked('ha_holds_guest', messages.haHoldsIt({ state: state === 'error' ? state : requested })),
-    );
-  else standBy(draft, messages.leftToHa.finding());
+  } else if (obstacle !== 'maintenance')
+    addFindings(draft, blocked('ha_holds_guest', messages.haHoldsIt({ state: obstacle })));
 }
 
 function standBy(draft: GuestDraft, finding: ExplainedFinding): void {
