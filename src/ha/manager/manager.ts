@@ -158,7 +158,7 @@ export class Manager {
   }
 }
 
-/** Settings of the scheduler from `datacenter.cfg`, with Proxmox's defaults. */
+/** Settings of the scheduler from `datacenter.cfg`, with Proxmox's defaults. The threshold and margin are in percent there. */
 export function schedulerSettings(env: HaEnvironment): SchedulerSettings {
   const { crs } = env.datacenter();
   const number = (name: string, fallback: number): number => {
@@ -170,9 +170,9 @@ export function schedulerSettings(env: HaEnvironment): SchedulerSettings {
     mode: String(crs.ha ?? 'basic'),
     rebalanceOnStart: parseBoolean(text('ha-rebalance-on-start')),
     autoRebalance: parseBoolean(text('ha-auto-rebalance')),
-    threshold: number('ha-auto-rebalance-threshold', 0.3),
+    threshold: number('ha-auto-rebalance-threshold', 30) / 100,
     method: String(crs['ha-auto-rebalance-method'] ?? 'bruteforce'),
     holdDuration: number('ha-auto-rebalance-hold-duration', 3),
-    margin: number('ha-auto-rebalance-margin', 0.1),
+    margin: number('ha-auto-rebalance-margin', 10) / 100,
   };
 }

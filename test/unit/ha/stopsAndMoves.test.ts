@@ -94,6 +94,27 @@ describe('HA services that are stopped or moved', () => {
     );
   });
 
+  for (const [setting, percent, isRebalanced] of [
+    ['threshold', 20, true],
+    ['margin', 20, true],
+    ['threshold', 100, false],
+  ] as const)
+    it(`${isRebalanced ? 'rebalances' : 'does not rebalance'} with a ${setting} of ${percent}%`, () => {
+      const container = { node: 'node1', state: 'started' };
+      const events = play({
+        service_config: { 'ct:101': container, 'ct:102': container },
+        hardware_status: hardwareOf(2, { maxcpu: 8, maxmem: 8192 * 1024 ** 2 }),
+        datacenter: {
+          crs: { ha: 'static', 'ha-auto-rebalance': 1, [`ha-auto-rebalance-${setting}`]: percent },
+        },
+        cmdlist: [['power node1 on', 'power node2 on']],
+      });
+      assert.equal(
+        events.some((text) => text.includes('service-relocate')),
+        isRebalanced,
+      );
+    });
+
   it('rebalances containers by relocating them with a restart', () => {
     const container = { node: 'node1', state: 'started' };
     const events = play({
