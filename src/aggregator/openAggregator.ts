@@ -41,6 +41,7 @@ import type { HostPolicy } from './serve/access/sameSite.ts';
 import { warmUpPrediction } from './serve/routes/warmUpPrediction.ts';
 import { createMemorySessionStore } from './store/accounts/sessionStore.ts';
 import { openStore } from './store/openStore.ts';
+import { sqliteRisk } from './store/sqliteRisk.ts';
 import { demoteStoreOutageLogs } from './store/storeUnreachableError.ts';
 
 /** Assembles an aggregator and its services from the configuration. */
@@ -103,6 +104,8 @@ export async function openAggregator(input: OpenAggregatorOptions): Promise<Open
           hadStrictApprovals: config.approvals.strict === true,
           toleratesOutage: true,
         });
+  const risk = config.store?.kind === 'sqlite' ? sqliteRisk() : null;
+  if (risk !== null) logger.warn(risk);
   // Clients compare stored timestamps with the server time, so both must come from the same clock.
   const clock = createScopedClock(store?.clock ?? options.clock);
   const records = store ?? input.inspectedStore ?? null;

@@ -20,6 +20,8 @@ export const storeMessages = defineMessages('store', {
     'The store of the Proxbox aggregator has been created. If it is missing, the aggregator reports that.',
   sqliteFailed:
     'Could not open the store {file} ({reason}). Check that the file is a Proxbox store and that this user can write to it. If it is damaged, restore a backup.',
+  sqliteCanCorrupt:
+    'Node {node} has SQLite {sqlite}, which can in rare cases corrupt the store while two processes write to it. Upgrade to Node 22.22.3, 24.15 or a later release, or update the editor if it runs this process.',
   sqliteUnsupported:
     'A SQLite store requires Node 22.16 or later (found {version}). Upgrade Node or use a PostgreSQL store.',
   postgresFailed:

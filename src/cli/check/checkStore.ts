@@ -6,6 +6,7 @@ import { listPeople, type Person } from '../../aggregator/store/accounts/personR
 import type { InspectedStore } from '../../aggregator/store/inspectStore.ts';
 import { isStoreExpected } from '../../aggregator/store/missingStore.ts';
 import { readSettings } from '../../aggregator/store/repositories/settingsRepository.ts';
+import { sqliteRisk } from '../../aggregator/store/sqliteRisk.ts';
 import type { ResolvedStore, Store } from '../../aggregator/store/store.ts';
 import { StoreError } from '../../aggregator/store/storeError.ts';
 import { isStoreDamage } from '../../aggregator/store/storeFailure.ts';
@@ -65,11 +66,13 @@ async function evaluateStore(store: ResolvedStore, inspectedStore: InspectedStor
       return toCheck('failed', storeMessages.newerVersion(), null);
     case 'older':
       return toCheck('warning', checkMessages.storeOutdated({ location }), null);
-    case 'current':
+    case 'current': {
+      const risk = store.kind === 'sqlite' ? sqliteRisk() : null;
       return {
-        ...toCheck('ok', checkMessages.storeWritable({ location }), null),
+        ...toCheck(risk === null ? 'ok' : 'warning', risk ?? checkMessages.storeWritable({ location }), null),
         ...(await inspectDatabase(inspectedStore.db)),
       };
+    }
   }
 }
 
