@@ -51,7 +51,7 @@ function deriveReply(replies: Replies, path: string, query: Query): unknown {
   if (path === '/nodes') return resources.filter(({ type }) => type === 'node');
   if (path === '/cluster/nextid')
     return resources.some(({ vmid }) => vmid === Number(query.vmid))
-      ? failure(400, 'Parameter verification failed.')
+      ? failure(400, `Parameter verification failed. vmid: VM ${query.vmid} already exists`)
       : (query.vmid ?? '900');
   if (path === '/cluster/ha/groups')
     return failure(500, 'cannot index groups: ha groups have been migrated to rules');

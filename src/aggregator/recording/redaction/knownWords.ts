@@ -74,7 +74,7 @@ export const knownWords = `
   pvedaemon pvefw pveproxy pvescheduler pvesm pvesr pvestatd pvevnc pvscsi pwrite q q35 qcow2 qdevice qemu qemu64 qm
   qmclone qmconfig qmcreate qmdelsnapshot qmdestroy qmdump qmeventd qmigrate qmmove qmp qmpause qmreboot qmreset
   qmrestore qmresume qmrollback qmshutdown qmsnapshot qmstart qmstop qmsuspend qmtemplate qnetd quarterly query queued
-  queues quiet quincy quit quorate quorum quota qxl r rack raidz ramfs random rank rate rated raw rbd rc rd re read
+  queues quiet quincy quit quorate quorum quota qxl r rack raidz ramfs random range rank rate rated raw rbd rc rd re read
   reader reading ready reallocated realm reason reassigned rebalance reboot rec receive received recent recently
   reclaim reconnect recorded records recoverable recovering recovers recovery recv redacted redirected reduced
   redundancy reef references refs refused region registered rejected rejoin released reload reloading relocate remain
