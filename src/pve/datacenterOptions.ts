@@ -17,6 +17,8 @@ export interface HaOptions {
 export interface DatacenterOptions {
   /** `null` if they are malformed. */
   readonly ha: HaOptions | null;
+  /** Whether a VMID that was used before is refused. Only a token with `Sys.Audit` on `/` is told. */
+  readonly enforcesUniqueVmids: boolean;
   /** The policy for API tokens, since Proxmox VE 9.3. */
   readonly tokens: { readonly maxLifetimeSeconds: number | null; readonly allowsExtension: boolean };
   readonly tags: {
@@ -40,8 +42,10 @@ export function parseDatacenterOptions(options: unknown): DatacenterOptions | nu
     ? access['user-allow']
     : parsePropertyString(String(access ?? '')).pairs.get('user-allow');
   const tokenPolicy = readObject(options['token-policy']);
+  const nextId = readObject(options['next-id']);
   return {
     ha: parseHaOptions(options),
+    enforcesUniqueVmids: readFlag(nextId?.unique) === true && readFlag(nextId?.enforce) === true,
     tokens: {
       maxLifetimeSeconds: readNumber(tokenPolicy?.['max-lifetime']),
       allowsExtension: readFlag(tokenPolicy?.['disallow-expiry-extension']) !== true,

@@ -25,21 +25,28 @@ export interface WriteChoice {
  * @param proposed the level that an empty answer selects.
  */
 export async function chooseAccess(
-  { access, logs }: InitOptions,
+  { access, logs, uniqueVmids }: InitOptions,
   prompter: Prompter | null,
   proposed: AccessLevel = 'watch',
 ): Promise<AccessChoice | null> {
+  const withOffers = async (level: AccessLevel): Promise<AccessChoice> => ({
+    level,
+    readsLogs: logs ?? (await offerLogs(prompter)),
+    ...((uniqueVmids ?? (level === 'full' && (await offerUniqueVmids(prompter)))) && {
+      enforcesUniqueVmids: true,
+    }),
+  });
   if (access !== undefined) {
     printInfo(describeLevel(access));
-    return { level: access, readsLogs: logs ?? (await offerLogs(prompter)) };
+    return withOffers(access);
   }
-  if (prompter === null) return logs ? { level: 'watch', readsLogs: true } : null;
+  if (prompter === null) return logs || uniqueVmids ? withOffers('watch') : null;
   printInfo(accessLevels.map(describeLevel).join('\n'));
   const level = await askUntilValid(
     async () => (await prompter.ask(initMessages.askAccess({ level: proposed }))) || proposed,
     toLevel,
   );
-  return { level, readsLogs: logs ?? (await offerLogs(prompter)) };
+  return withOffers(level);
 }
 
 /**
@@ -109,6 +116,12 @@ async function offerLogs(prompter: Prompter | null): Promise<boolean> {
   if (prompter === null) return false;
   printInfo(joinSentences(accessLevelMessages.logs(), accessLevelMessages.logsRisk()));
   return askYesOrNo(prompter, initMessages.askLogs(), true);
+}
+
+async function offerUniqueVmids(prompter: Prompter | null): Promise<boolean> {
+  if (prompter === null) return false;
+  printInfo(joinSentences(accessLevelMessages.uniqueVmids(), accessLevelMessages.uniqueVmidsRisk()));
+  return askYesOrNo(prompter, initMessages.askUniqueVmids(), false);
 }
 
 function toLevel(answer: string): AccessLevel {

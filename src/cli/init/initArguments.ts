@@ -23,6 +23,7 @@ export interface InitOptions {
   readonly discover: boolean;
   readonly access?: AccessLevel;
   readonly logs?: boolean;
+  readonly uniqueVmids?: boolean;
   /** The confirmation phrase. */
   readonly enableWrites?: string;
   readonly selfApproval?: true;
@@ -96,6 +97,7 @@ function createSetupCommand(name: SetupCommand) {
       .option('--no-logs', help.noLogsOption());
     if (name !== 'reconnect')
       command
+        .option('--unique-vmids', help.uniqueVmidsOption())
         .option('--no-discover', help.noDiscoverOption())
         .option('--enable-writes <PHRASE>', help.enableWritesOption({ phrase: enableWritesPhrase }));
     variables[initVariables.token] = help.tokenVariable();

@@ -33,6 +33,7 @@ export const initMessages = defineMessages('cliInit', {
   actorOption: 'owner of the first key (default: your user name)',
   accessOption:
     'what Proxbox may do: watch, operate, or full, which includes fixes and recovery (default: watch)',
+  uniqueVmidsOption: 'let the commands for the new token also make Proxmox refuse used VMIDs',
   logsOption: "let the new token read the nodes' system logs",
   noLogsOption: 'do not offer that',
   enableWritesOption: 'enable write access to the cluster; the phrase is {phrase}',
@@ -53,6 +54,7 @@ export const initMessages = defineMessages('cliInit', {
 
   askUrl: 'Address of a Proxmox node:',
   askAccess: 'What may Proxbox do (watch, operate, full)? [{level}]:',
+  askUniqueVmids: 'Enforce unique VMIDs? [y/N]',
   askLogs: 'Allow reading system logs? [Y/n]',
   askWrites:
     "With write access, Proxbox makes two changes by itself: it protects a backup that another guest's job would prune, and turns off returning originals after a recovery. To enable write access now, type {phrase}, or press Enter to stay read-only:",

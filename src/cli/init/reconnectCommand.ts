@@ -144,7 +144,7 @@ function chooseNewAccess(
   const { access, logs } = options;
   if (former === null) {
     if (access !== undefined && logs === undefined) printInfo(messages.withoutLogs());
-    return chooseAccess(options, access === undefined ? prompter : null);
+    return chooseAccess({ ...options, uniqueVmids: false }, access === undefined ? prompter : null);
   }
   const { level, readsLogs } = former;
   if (access === undefined)
@@ -152,7 +152,7 @@ function chooseNewAccess(
   if (logs === undefined && readsLogs) printInfo(messages.sameLogs());
   const isKept = access === undefined && (level === 'full' || prompter === null);
   return chooseAccess(
-    { ...options, ...(isKept && { access: level }), logs: logs ?? readsLogs },
+    { ...options, ...(isKept && { access: level }), logs: logs ?? readsLogs, uniqueVmids: false },
     prompter,
     level,
   );

@@ -13,5 +13,10 @@ export const accessLevelMessages = defineMessages('accessLevel', {
   fullRisk: 'The token itself could delete all data, and change storages, networks and firewalls.',
   logs: 'System logs help to explain failures, and show who changed a VM.',
   logsRisk: 'Every user of Proxbox will be able to read the logs.',
+  uniqueVmids:
+    'Proxmox VE 9.3 can refuse a VMID that was used before, so that no job prunes the backups of an earlier guest.',
+  uniqueVmidsRisk:
+    "A deleted guest can then be restored only under a new VMID, and the datacenter's range of VMIDs becomes binding.",
+  uniqueVmidsFailed: 'Unique VMIDs were not turned on. They need Proxmox VE 9.3.',
   tokenNotCreated: 'No token was created, for the reason above. An existing token keeps its secret.',
 });

@@ -13,6 +13,8 @@ export type AccessLevel = (typeof accessLevels)[number];
 export interface AccessChoice {
   readonly level: AccessLevel;
   readonly readsLogs: boolean;
+  /** Whether the setup also makes Proxmox refuse VMIDs that were used before. */
+  readonly enforcesUniqueVmids?: boolean;
 }
 
 /** The rights that an action needs. */

@@ -18,6 +18,9 @@ const auditOnlyPaths: Readonly<Record<string, string>> = {
 /** Shell code for the seconds that the datacenter's policy allows a token to last, or else a year. */
 const longestLifetime = `$(pvesh get /cluster/options --output-format json | grep -oP '"max-lifetime":"?\\K\\d+' || echo 31536000)`;
 
+/** Makes Proxmox VE 9.3 refuse a VMID that was used before. The option replaces the datacenter's range, so that is repeated. */
+export const uniqueVmidsCommand = String.raw`pvesh set /cluster/options --next-id unique=1,enforce=1$(grep -s ^next-id: /etc/pve/datacenter.cfg | grep -oP '(lower|upper)=\d+' | xargs -r printf ,%s)`;
+
 /** Returns shell code for an expiration date. Proxmox compares it with the node's clock. */
 export function expiryIn(seconds: number | string): string {
   return `$(($(date +%s) + ${seconds}))`;
@@ -54,7 +57,11 @@ export function setupBlock({ tokenId, ...choice }: AccessChoice & { readonly tok
     toBlock([
       `user add ${user} 2>/dev/null`,
       `${add} 2>/dev/null || pveum ${add} --expire ${expiryIn(longestLifetime)} || echo '${accessLevelMessages.tokenNotCreated()}'`,
-    ]) + grantBlock(tokenId, privilegesOf(choice))
+    ]) +
+    grantBlock(tokenId, privilegesOf(choice)) +
+    (choice.enforcesUniqueVmids
+      ? `${uniqueVmidsCommand} || echo '${accessLevelMessages.uniqueVmidsFailed()}'\n`
+      : '')
   );
 }
 

@@ -196,6 +196,11 @@ export const timeoutStep: Step = async (draft, position) =>
 export const tokenSourceStep: Step = async (draft, position) => {
   const tokenId = dedicatedTokenId('editor', randomUUID());
   const { access: level } = draft;
+  const withUniqueVmids = {
+    label: `$(copy) ${connectionSetupMessages.copyTokenCommandsWithUniqueVmids()}`,
+    detail: joinSentences(accessLevelMessages.uniqueVmids(), accessLevelMessages.uniqueVmidsRisk()),
+    value: { level, readsLogs: true, enforcesUniqueVmids: true },
+  };
   const answer = await showPickStep<AccessChoice | null>(
     position,
     connectionSetupMessages.selectTokenSource(),
@@ -211,6 +216,7 @@ export const tokenSourceStep: Step = async (draft, position) => {
         detail: accessLevelMessages[`${level}Risk`](),
         value: { level, readsLogs: false },
       },
+      ...(level === 'full' ? [withUniqueVmids] : []),
       { label: `$(key) ${connectionSetupMessages.useExistingToken()}`, value: null },
     ],
   );

@@ -108,6 +108,7 @@ export const connectionSetupMessages = defineMessages('connectionSetup', {
   selectTokenSource: 'Proxbox needs a Proxmox API token',
   copyTokenCommands: 'Copy the commands that create a token',
   copyTokenCommandsWithoutLogs: 'Copy them without access to system logs',
+  copyTokenCommandsWithUniqueVmids: 'Copy them with access to system logs, and enforce unique VMIDs',
   withLogs: 'and read system logs',
   useExistingToken: 'Use an existing token',
   pasteOutputPrompt:

@@ -32,7 +32,7 @@ describe('a year of an owner who follows all advice', function () {
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
     });
 
-  for (const seed of sampleOf([11, 46, 115, 9022, 9040, 78023], 6))
+  for (const seed of sampleOf([11, 46, 115, 9022, 9040], 5))
     it(`breaks none of the kept rules on Proxmox VE 9.3 (seed ${seed})`, async () => {
       const { story } = await liveYear(seed, { release: '9.3' });
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

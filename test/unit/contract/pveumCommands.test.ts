@@ -89,6 +89,19 @@ describe('the pveum commands', () => {
     );
   });
 
+  it("enforce unique VMIDs only on request, and keep the datacenter's range", () => {
+    const run = (enforcesUniqueVmids: boolean, file: string) => {
+      const block = setupBlock({ level: 'full', readsLogs: false, enforcesUniqueVmids, tokenId });
+      const script = `pveum() { :; }; pvesh() { echo "$4"; }; file='${file}'
+        ${block.replace('/etc/pve/datacenter.cfg', '<<< "$file"')}`;
+      return spawnSync('bash', [], { input: script, encoding: 'utf8' }).stdout.trim();
+    };
+    assert.deepEqual(
+      [run(false, ''), run(true, 'keyboard: de'), run(true, 'next-id: lower=200,unique=0,upper=300')],
+      ['', 'unique=1,enforce=1', 'unique=1,enforce=1,lower=200,upper=300'],
+    );
+  });
+
   it("show Proxmox's error if no token is created", () => {
     assert.equal(createToken({}, 'false'), `refused\n${accessLevelMessages.tokenNotCreated()}`);
   });

@@ -104,7 +104,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
     opaque: 'cluster-id',
   },
   resources,
-  options: { plain: 'token-policy max-lifetime disallow-expiry-extension' },
+  options: { plain: 'token-policy max-lifetime disallow-expiry-extension next-id unique enforce' },
   nextVmid: { plain: '$' },
   configNodes: { plain: 'nodeid quorum_votes', node: 'node name', host: 'ring#_addr' },
   qdevice: { plain: 'State Algorithm Model Tie-breaker Last_poll_call', host: 'QNetd_host' },

@@ -17,6 +17,10 @@ export const exposedBackupsSchema = z.object({
     .optional()
     .describe('Set if they are of the guest that has the VMID here, and another host can prune them.'),
   isUnlisted: z.boolean().optional().describe('Set if the API token may not list them. `count` is then 0.'),
+  canEnforceUniqueVmids: z
+    .boolean()
+    .optional()
+    .describe('Set if Proxmox could refuse used VMIDs, but does not.'),
   hasProtected: z.boolean().optional().describe('Set if the newest usable backup is protected.'),
   protectionError: z.string().optional().describe('Why Proxbox could not protect the newest usable backup.'),
 });

@@ -2,13 +2,17 @@ import { formatNameList } from '../../../base/format.ts';
 import { groupBy } from '../../../base/groupBy.ts';
 import { joinSentences } from '../../../base/text.ts';
 import { dayMs } from '../../../base/units.ts';
+import { accessLevelMessages } from '../../../contract/config/accessLevelMessages.ts';
+import { uniqueVmidsCommand } from '../../../contract/config/pveumCommands.ts';
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { ExposedBackups } from '../../../contract/model/storage/exposedBackups.ts';
+import type { ActionButton } from '../../../contract/pages/pageElements.ts';
 import { nameText } from '../../text/labels.ts';
-import { presetButton, rootButton } from '../../text/operationButtons.ts';
+import { commandButtons, presetButton, rootButton } from '../../text/operationButtons.ts';
 import { type Alarm, type AlarmGuest, clusterAlarm } from '../alarm.ts';
 import type { AlarmContext } from '../alarmContext.ts';
 import { alarmIdOf } from '../alarmIds.ts';
+import { shellNodeOf } from '../diagnosis.ts';
 import { confirmGuestButtons } from './confirmGuestButtons.ts';
 import { confirmGuestMessages } from './confirmGuestMessages.ts';
 import { exposedBackupMessages as messages } from './exposedBackupMessages.ts';
@@ -57,9 +61,19 @@ export function exposedBackupAlarms({ source, entry }: AlarmContext): Alarm[] {
                 ? []
                 : [rootButton(presetButton('protect_backups', [...ids].slice(0, 1), { storage }))]),
               ...confirmGuestButtons({ source, entry }, confirmable),
+              ...(rows.some((row) => row.canEnforceUniqueVmids) ? uniqueVmidsButtons({ source, entry }) : []),
             ],
     });
   });
+}
+
+/** It does not end the alarm, but prevents the next one. */
+function uniqueVmidsButtons(context: Pick<AlarmContext, 'source' | 'entry'>): ActionButton[] {
+  const nodeId = shellNodeOf(context, { kind: 'backupsExposed', recordId: context.entry.id, guests: [] });
+  const advice = joinSentences(accessLevelMessages.uniqueVmids(), accessLevelMessages.uniqueVmidsRisk());
+  return nodeId === null
+    ? []
+    : commandButtons(nodeId, uniqueVmidsCommand, messages.enforceUniqueVmids(), advice);
 }
 
 /** Returns one alarm for each storage on which a retention has recently removed such backups. */

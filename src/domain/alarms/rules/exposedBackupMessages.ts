@@ -14,6 +14,7 @@ export const exposedBackupMessages = defineMessages('exposedBackups', {
   unprovenByServer:
     'The job {job} backs it up, so a prune job of the backup server would remove the old backups.',
   unlisted: '{guest} is lost. Its backups could not be checked, because the API token may not list them.',
+  enforceUniqueVmids: 'Enforce Unique VMIDs…',
   noLongerListed: 'Backups of {guest} were at risk when the API token could last list them.',
   noLongerListedNextStep:
     'Protect those backups in Proxmox before the job runs. Give the token VM.Backup and Datastore.AllocateSpace, so that they are checked again.',

@@ -2,6 +2,7 @@ import { groupBy } from '../../../../base/groupBy.ts';
 import { redactText } from '../../../../base/redact.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
+import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
 import type { Exposure, Ownership } from '../../../collect/backups/ownership.ts';
 import { canBeConfirmed } from '../../../collect/vmids/userProofs.ts';
@@ -64,7 +65,15 @@ export async function readExposure(
     result.exposed.push(...exposed);
     result.newest.push(...newest);
   }
-  return result;
+  if (result.exposed.every(({ isOwn }) => isOwn) || !(await canEnforceUniqueVmids(probe, guest.node)))
+    return result;
+  const exposed = result.exposed.map((row) => (row.isOwn ? row : { ...row, canEnforceUniqueVmids: true }));
+  return { ...result, exposed };
+}
+
+async function canEnforceUniqueVmids(probe: ClusterProbe, node: string): Promise<boolean> {
+  if ((await probe.isOlderThan(node, '9.2.30')) !== false) return false;
+  return (await orNull(pveApi.options.read(probe.api)))?.enforcesUniqueVmids === false;
 }
 
 /**

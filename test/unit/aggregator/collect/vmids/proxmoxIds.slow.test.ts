@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { uniqueVmidsCommand } from '../../../../../src/contract/config/pveumCommands.ts';
+import type { FleetAlarm } from '../../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetBackups } from '../../../../../src/contract/model/storage/backupCoverage.ts';
 import { registrationIn } from '../../../../../src/simulator/world/guestUid.ts';
 import { type ReleaseName, releaseOf } from '../../../../../src/simulator/world/release.ts';
@@ -61,6 +63,32 @@ describe("Proxmox's own IDs", function () {
     await admin.create('lxc', 100, 'wiki', { net0 });
     assert.equal(await isBlocked(), true);
   });
+
+  for (const [release, isEnforced, isOffered] of [
+    ['9.3', false, true],
+    ['9.3', true, false],
+    ['9.2', false, false],
+  ] as const)
+    it(`${isOffered ? 'are' : 'are not'} offered as unique VMIDs on ${release}${isEnforced ? ' again' : ''}`, async () => {
+      await start(release);
+      await site.request('PATCH', '/intent/settings', { netbox_to_proxmox_enabled: false });
+      await admin.backUp(100);
+      await site.run(180_000);
+      admin.lose(100);
+      await site.run(120_000);
+      await admin.create('lxc', 100, 'other');
+      if (isEnforced) site.actualState.nextId = { unique: 1, enforce: 1 };
+      const nextRunMs = site.clock.now() + 86_400_000;
+      site.actualState.backupJobs = [{ id: 'all', storage: 'pbs', nextRunMs, retention: 'keep-last=1' }];
+      await site.refresh();
+      await site.run(240_000);
+      const { alarms } = await site.request<{ alarms: FleetAlarm[] }>('GET', '/fleet/alarms');
+      const { remedies = [] } = alarms.find(({ kind }) => kind === 'backupsExposed') ?? assert.fail();
+      assert.equal(
+        remedies.some(({ command }) => command === uniqueVmidsCommand),
+        isOffered,
+      );
+    });
 
   it('count no backup that a copy on another host has made since its restore', async () => {
     await start('9.3');
