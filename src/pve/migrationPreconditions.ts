@@ -10,13 +10,31 @@ const localDisk = z.object({
 
 const stringList = z.array(z.string()).catch([]).default([]);
 
-const nodeRejection = z.object({
+const knownReasons = z.object({
   unavailable_storages: stringList,
   'unavailable-resources': stringList,
   'blocking-ha-resources': z
     .array(z.object({ sid: z.string(), cause: pveText }))
     .catch([])
     .default([]),
+  'guest-identity-unsupported': z
+    .object({ version: z.string(), 'required-version': z.string() })
+    .optional()
+    .catch(undefined),
+});
+
+const isEmpty = (value: unknown): boolean => value == null || (Array.isArray(value) && value.length === 0);
+
+/** Proxmox lists an allowed node too, without a reason. */
+const nodeRejection = z.unknown().transform((row) => {
+  const listed = readObject(row) ?? { [JSON.stringify(row)]: row };
+  const known = knownReasons.parse(listed);
+  const parsed: Readonly<Record<string, unknown>> = known;
+  return {
+    ...known,
+    /** The keys of the reasons that are unknown or malformed. */
+    otherReasons: Object.keys(listed).filter((key) => !isEmpty(listed[key]) && isEmpty(parsed[key])),
+  };
 });
 
 const nodeRejections = z.record(z.string(), nodeRejection).catch({}).default({});

@@ -132,6 +132,8 @@ export type PlacementTopic =
   | 'vcpus'
   | 'cpu'
   | 'qemu'
+  | 'nodeVersion'
+  | 'otherReason'
   | 'memory'
   | 'haRule'
   | 'haFailback'

@@ -2,7 +2,7 @@ import { PveError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import { isServiceStopped } from '../world/connectivity.ts';
 import { hasUids, uidFrom } from '../world/guestUid.ts';
-import { managerVersion } from '../world/packages.ts';
+import { versionInfo } from '../world/packages.ts';
 import { qdeviceVotes } from '../world/quorum.ts';
 import { get, type Route, reply } from './route.ts';
 
@@ -10,10 +10,7 @@ const audit = ['/', 'Sys.Audit'] as const;
 
 /** Routes for the version and cluster membership: `/version`, `/cluster/status` and `/cluster/config/…`. */
 export const clusterStatusRoutes: readonly Route[] = [
-  get('/version', null, ({ view }) => {
-    const { name, repoid } = view.cluster.release;
-    return reply({ version: managerVersion(view.node.packages), release: name, repoid });
-  }),
+  get('/version', null, ({ view }) => reply(versionInfo(view.node.packages, view.cluster.release))),
   get('/cluster/status', audit, ({ view, random }) => reply(random.shuffle(statusRows(view)))),
   get('/cluster/config/nodes', audit, ({ view, random }) => {
     if (view.cluster.standalone) return reply([]);

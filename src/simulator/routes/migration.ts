@@ -2,6 +2,7 @@ import { PveError } from '../pveError.ts';
 import { isCloudInit } from '../world/guestDisks.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
 import { dependentResources, moveEffects } from '../world/ha/moveEffects.ts';
+import { moveRefusal } from '../world/identitySupport.ts';
 import { localDevices, localVolumes, mappedDevices, missingStorages } from '../world/migration.ts';
 import { type SimGuest, sidOf } from '../world/model.ts';
 import { get, guestFromPath, type Route, type RouteContext, reply } from './route.ts';
@@ -44,7 +45,7 @@ function checkVm(context: RouteContext): Row {
       {
         ...(missing.length === 0 ? {} : { unavailable_storages: missing }),
         ...(unmapped.length === 0 ? {} : { 'unavailable-resources': unmapped }),
-        ...blockingResourceFields(context, guest, node),
+        ...commonBlockers(context, guest, node),
       },
     ];
   });
@@ -101,7 +102,7 @@ function checkContainer(context: RouteContext): Row {
   const guest = guestFromPath(context);
   if (guest.lock !== null) throw new PveError(500, `CT is locked (${guest.lock})\n`);
   const blocked = otherNodes(context, guest)
-    .map((node) => [node, blockingResourceFields(context, guest, node)] as const)
+    .map((node) => [node, commonBlockers(context, guest, node)] as const)
     .filter(([, blockers]) => Object.keys(blockers).length > 0);
   const names = new Set(blocked.map(([node]) => node));
   return {
@@ -114,6 +115,14 @@ function checkContainer(context: RouteContext): Row {
 
 function otherNodes({ view }: RouteContext, guest: SimGuest): string[] {
   return [...view.cluster.nodes.keys()].filter((node) => node !== view.nodeOf(guest));
+}
+
+function commonBlockers(context: RouteContext, guest: SimGuest, node: string): Row {
+  const refusal = moveRefusal(context.view.cluster, guest, node);
+  return {
+    ...blockingResourceFields(context, guest, node),
+    ...(refusal && { 'guest-identity-unsupported': refusal }),
+  };
 }
 
 function blockingResourceFields({ view }: RouteContext, guest: SimGuest, node: string): Row {

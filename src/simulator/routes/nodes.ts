@@ -3,7 +3,7 @@ import { cpuFlagsOf } from '../world/cpuModels.ts';
 import { cpuTypes } from '../world/cpuTypes.ts';
 import { supportedMachineVersions } from '../world/machineVersions.ts';
 import type { SimNode } from '../world/model.ts';
-import { managerVersion } from '../world/packages.ts';
+import { managerVersion, versionInfo } from '../world/packages.ts';
 import { enumParameter, get, nodeFromPath, type Route, reply } from './route.ts';
 import { nodeSeries, timeframes } from './rrd.ts';
 import { nodeStats, nodeUptime } from './stats.ts';
@@ -41,10 +41,9 @@ export const nodeRoutes: readonly Route[] = [
       ].map((name) => ({ name })),
     ),
   ),
-  get('/nodes/{node}/version', null, (context) => {
-    const { name, repoid } = context.view.cluster.release;
-    return reply({ version: managerVersion(nodeFromPath(context).packages), release: name, repoid });
-  }),
+  get('/nodes/{node}/version', null, (context) =>
+    reply(versionInfo(nodeFromPath(context).packages, context.view.cluster.release)),
+  ),
   get('/nodes/{node}/capabilities/qemu/machines', null, (context) =>
     reply(
       supportedMachineVersions(context.view.cluster, nodeFromPath(context).name).flatMap((version) =>

@@ -38,6 +38,8 @@ export interface NodeSpec {
   readonly wakeOnLan?: boolean;
   /** Has an Arm CPU. */
   readonly arm?: boolean;
+  /** The release of its packages, in a cluster that is partly upgraded. Default: that of the cluster. */
+  readonly release?: ReleaseName;
   /** Default: `minor`. */
   readonly updates?: UpdateState;
 }
@@ -177,7 +179,7 @@ function buildNode(
     usedMemoryBytes: 0,
     usedRootBytes: 0,
     diskFaults: {},
-    packages: buildPackages(releaseOf(spec.release), node.updates ?? 'minor'),
+    packages: buildPackages(releaseOf(node.release ?? spec.release), node.updates ?? 'minor'),
     nextStatsAtMs: nowMs + ((index * 1300) % 10_000) / speed,
     certificate: '',
     fingerprint: '',

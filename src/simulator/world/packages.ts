@@ -1,3 +1,4 @@
+import { compareNatural } from '../../base/text.ts';
 import type { Release } from './release.ts';
 
 /** The packages and kernels of a simulated node. */
@@ -92,6 +93,17 @@ export function bootKernel(packages: SimPackages): void {
 /** Returns the version of the installed pve-manager. Its daemons restart when it is updated. */
 export function managerVersion({ byName }: SimPackages): string {
   return byName.get('pve-manager')?.installed ?? '';
+}
+
+/** Returns whether a node has what a version of pve-manager introduced. Nodes differ during an upgrade. */
+export function hasManagerVersion(packages: SimPackages, version: string): boolean {
+  return compareNatural(managerVersion(packages), version) >= 0;
+}
+
+/** Returns a node's reply to `GET /version`. */
+export function versionInfo(packages: SimPackages, { repoid }: Release): Record<string, string> {
+  const version = managerVersion(packages);
+  return { version, release: version.split('.').slice(0, 2).join('.'), repoid };
 }
 
 function kernelSeriesPackage(kernel: string): string {

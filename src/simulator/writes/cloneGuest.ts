@@ -13,6 +13,7 @@ import {
 } from '../world/guestDisks.ts';
 import { addGuest, newMac, newUuid, removeGuest, setConfig } from '../world/guestLifecycle.ts';
 import type { GuestType } from '../world/guestType.ts';
+import { cloneRefusal, identityError } from '../world/identitySupport.ts';
 import { moveGuest, type SimGuest } from '../world/model.ts';
 import { formatSize, parseOptions } from '../world/propertyString.ts';
 import { takesContent } from '../world/storage.ts';
@@ -163,6 +164,8 @@ function checkClone(context: WriteContext): ClonePlan {
   requireAllocatePrivilege(context, newid, pool);
   requirePool(context, pool);
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
+  const refusal = cloneRefusal(view.cluster, source, target);
+  if (refusal !== null) throw new PveError(500, identityError(target, refusal));
   if (storage !== undefined) {
     const found = requireStorage(context, storage);
     for (const name of [node, target]) requireStorageOnNode(found, name);

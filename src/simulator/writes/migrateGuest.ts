@@ -6,6 +6,7 @@ import { isCloudInit } from '../world/guestDisks.ts';
 import { respawnProcess, startGuest, stopGuest } from '../world/guestJobs.ts';
 import type { GuestType } from '../world/guestType.ts';
 import { isManaged } from '../world/ha/isManaged.ts';
+import { identityError, moveRefusal } from '../world/identitySupport.ts';
 import { runningQemu } from '../world/machineVersions.ts';
 import {
   type LocalVolume,
@@ -93,6 +94,8 @@ export function migrateGuest(context: WriteContext): string {
   requireQuorum(context);
   if (!view.cluster.nodes.has(target)) throw new PveError(500, `no such cluster node '${target}'\n`);
   const guest = guestFromPath(context);
+  const refusal = moveRefusal(view.cluster, guest, target);
+  if (refusal !== null) throw new PveError(500, identityError(target, refusal));
   requireUnlocked(context, guest);
   const isRunning = guest.startedAtMs !== null;
   const isVm = guest.type === 'qemu';

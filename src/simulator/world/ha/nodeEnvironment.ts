@@ -20,6 +20,7 @@ import type { Section } from '../../../ha/rules/sections.ts';
 import type { Watchdogs } from '../../../ha/watchdogs.ts';
 import type { GuestJobs } from '../guestJobs.ts';
 import { stopGuest } from '../guestJobs.ts';
+import { moveRefusal } from '../identitySupport.ts';
 import {
   type ClusterStore,
   guestOfSid,
@@ -282,6 +283,11 @@ export class NodeEnvironment implements HaEnvironment {
 
   /** Running VMs migrate live. Other guests are stopped, moved, and started by the target's LRM. */
   transferService(sid: string, target: string, mode: 'migrate' | 'relocate'): boolean {
+    const moving = guestOfSid(this.#cluster, sid);
+    if (moving !== undefined && moveRefusal(this.#cluster, moving, target) !== null) {
+      this.logError();
+      return false;
+    }
     return this.#startJob(sid, (guest) => {
       const isLive = mode === 'migrate' && guest.type === 'qemu' && guest.startedAtMs !== null;
       this.#host.jobs.move(isLive ? 'migrate' : 'relocate', guest, target, this.#host.nowMs);

@@ -217,9 +217,11 @@ function asPartnerFinding(guest: NamedGuest, found: PlacementFinding): Placement
     : [{ ...found, text: messages.partnerAtRisk({ guest: guestLabel(guest), reason }) }];
 }
 
-/** Whether a blocker depends on other guests or is lifted by maintenance mode, and so does not justify a shutdown. */
+/** Whether a blocker can end or is not understood, and so does not justify a shutdown. */
 function isAvoidable({ topic }: PlacementFinding): boolean {
-  return ['haPartner', 'storageSpace', 'haFailback', 'replicaData'].includes(topic);
+  return ['haPartner', 'storageSpace', 'haFailback', 'replicaData', 'nodeVersion', 'otherReason'].includes(
+    topic,
+  );
 }
 
 /** Whether a node could take the guest later, such as after its update. */

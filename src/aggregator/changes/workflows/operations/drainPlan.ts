@@ -88,12 +88,15 @@ export async function planDrain(
 /**
  * Like {@link planDrain}, without the risks of powering off the node. Also returns the guests that were not assessed
  * because they are locked or unreadable.
+ *
+ * @param updatedNodes the nodes that will be updated before the drain.
  */
 export async function assessDrain(
   api: ClusterApi,
   node: string,
   clock: Clock,
   snapshot: ClusterSnapshot | null,
+  updatedNodes: readonly string[] = [],
 ): Promise<{ readonly plan: DrainPlan; readonly undeterminedVmids: ReadonlySet<number> } | null> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
@@ -112,7 +115,7 @@ export async function assessDrain(
     .filter(({ status }) => status !== 'stopped')
     .sort((a, b) => (b.memoryBytes ?? 0) - (a.memoryBytes ?? 0) || a.vmid - b.vmid);
   const rules = new LiveHaRules(facts);
-  const migrations = await readMigrations(api, node, running, { probe, rules }, clock);
+  const migrations = await readMigrations(api, node, running, { probe, rules, updatedNodes }, clock);
   const assessed = new Map(
     running.flatMap(({ kind, vmid }) => {
       const found = migrations.get(vmid);

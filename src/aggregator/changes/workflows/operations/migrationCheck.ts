@@ -1,3 +1,4 @@
+import { plainText } from '../../../../base/text.ts';
 import { sidLabel } from '../../../../contract/guestName.ts';
 import { localResourceMessages } from '../../../../ha/localResources/localResourceMessages.ts';
 import {
@@ -35,11 +36,16 @@ export async function readMigrationCheck(
   }
 }
 
-/** Returns the blockers that Proxmox reports for one target. They also cover storages that the token cannot see. */
+/**
+ * Returns the blockers that Proxmox reports for one target. They also cover storages that the token cannot see.
+ *
+ * @param isUpdatedFirst whether the target will be updated before the migration.
+ */
 export function reportedBlockers(
   check: MigrationCheck,
   { mode, target }: PlacementQuery,
-  replacedStorages: readonly string[] = [],
+  replacedStorages: readonly string[],
+  isUpdatedFirst: boolean,
 ): PlacementFinding[] {
   const node = target.name;
   const rejection = check.rejections[node];
@@ -49,6 +55,7 @@ export function reportedBlockers(
   );
   const blocking = rejection?.['blocking-ha-resources'] ?? [];
   const separatedSids = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
+  const outdated = isUpdatedFirst ? undefined : rejection?.['guest-identity-unsupported'];
   const optionalBlocker = (
     names: readonly string[],
     topic: PlacementFinding['topic'],
@@ -78,5 +85,11 @@ export function reportedBlockers(
     ...(blocking.length > separatedSids.length
       ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
       : []),
+    ...optionalBlocker(outdated ? [outdated['required-version']] : [], 'nodeVersion', (required) =>
+      migrationCheckMessages.targetOutdated({ node, required }),
+    ),
+    ...optionalBlocker(rejection?.otherReasons ?? [], 'otherReason', (reasons) =>
+      migrationCheckMessages.targetRejected({ node, reasons: plainText(reasons, 200) }),
+    ),
   ];
 }

@@ -1,6 +1,7 @@
 import { guestLabel, type NamedGuest } from '../../../../contract/guestName.ts';
 import { volumeInUse } from '../../../../contract/intent/approvalRequest.ts';
 import { blockerMessage } from '../../../../contract/operate/preconditions.ts';
+import { firstVersionWith } from '../../../../contract/proxmoxVersions.ts';
 import { checkPlacement } from '../../../../ha/localResources/checkPlacement.ts';
 import {
   finding,
@@ -54,13 +55,15 @@ export interface MigrationQuery {
   readonly target?: string;
   /** The storage that receives the local volumes. Default: the storages with the same names. */
   readonly storage?: string | undefined;
+  /** The nodes that will be updated before the migration. */
+  readonly updatedNodes?: readonly string[];
 }
 
 /** Reads a guest's requirements, the other nodes, and Proxmox's own migration check. Rejects with `HttpFailure`. */
 export async function assessMigration(
   api: ClusterApi,
   guest: MigratingGuest,
-  { probe = new ClusterProbe(api), rules, target: onlyNode, storage }: MigrationQuery = {},
+  { probe = new ClusterProbe(api), rules, target: onlyNode, storage, updatedNodes = [] }: MigrationQuery = {},
 ): Promise<MigrationAssessment> {
   const [check, config, facts] = await Promise.all([
     readMigrationCheck(api, guest),
@@ -87,7 +90,8 @@ export async function assessMigration(
         query: { ...query, ha },
         reportedFindings: [
           ...volumes,
-          ...reportedBlockers(check, query, replacedStorages),
+          ...reportedBlockers(check, query, replacedStorages, updatedNodes.includes(query.target.name)),
+          ...(await returnFindings(probe, guest.node, query)),
           ...(await targetStartFindings(probe, query, config)),
           ...(partners.get(query.target.name) ?? []),
         ],
@@ -168,6 +172,18 @@ async function readPartnerFindings(
     }
   }
   return byTarget;
+}
+
+/** A guest gets an identity on a newer node, which an older one then refuses. */
+async function returnFindings(
+  probe: ClusterProbe,
+  node: string,
+  { target }: PlacementQuery,
+): Promise<PlacementFinding[]> {
+  const isOutdated = (name: string) => probe.isOlderThan(name, firstVersionWith.guestIdentity);
+  return target.isOnline !== false && (await isOutdated(node)) && (await isOutdated(target.name)) === false
+    ? [finding('note', 'nodeVersion', migrationCheckMessages.returnNeedsUpdate({ node }))]
+    : [];
 }
 
 /** Proxmox stops and moves a container before it finds that the container cannot start on the target. */

@@ -32,7 +32,12 @@ export function isRiskOrUnknown({ level }: PlacementFinding): boolean {
   return level === 'warning' || level === 'unknown';
 }
 
-/** Sorts targets with the best first: allowed, without risks, fully checked, with a replica, with more free memory. */
+/** Returns whether a finding says that the guest could not simply move back. */
+export function hindersReturn({ level, topic }: PlacementFinding): boolean {
+  return level === 'note' && topic === 'nodeVersion';
+}
+
+/** Sorts targets with the best first: allowed, without risks, fully checked, with a way back, with a replica, with more free memory. */
 export function rankTargets<Target extends CheckedTarget>(targets: readonly Target[]): Target[] {
   const ranked = targets.map((target) => ({ target, penalties: penaltiesOf(target) }));
   ranked.sort(
@@ -46,6 +51,7 @@ function penaltiesOf({ findings, freeMemoryBytes }: CheckedTarget): number[] {
     findings.some(({ level }) => level === 'blocker'),
     findings.some(isRisk),
     findings.some(isRiskOrUnknown),
+    findings.some(hindersReturn),
     !findings.some(({ level, topic }) => level === 'note' && topic === 'replica'),
     -(freeMemoryBytes ?? 0),
   ].map(Number);

@@ -19,14 +19,17 @@ export interface GuestPlan {
 /**
  * Decides how to evacuate each running guest from a node. A guest whose migration would be risky is shut down instead,
  * unless risks are accepted. Rejects with `HttpFailure`, and with `ChangeRejectedError` if the node is offline.
+ *
+ * @param updatedNodes the nodes that the run will have updated by then.
  */
 export async function planGuests(
   cluster: RollingCluster,
   node: string,
   acceptsRisks: boolean,
+  updatedNodes: readonly string[] = [],
 ): Promise<GuestPlan> {
   const snapshot = await cluster.readSnapshot(node);
-  const assessment = await assessDrain(cluster.api, node, cluster.clock, snapshot);
+  const assessment = await assessDrain(cluster.api, node, cluster.clock, snapshot, updatedNodes);
   const all = (assessment?.plan.steps ?? []).map((step) => toGuest(step, acceptsRisks));
   const isUndetermined = ({ vmid }: GuestState): boolean => assessment?.undeterminedVmids.has(vmid) === true;
   const guests = all.filter((guest) => !isUndetermined(guest));

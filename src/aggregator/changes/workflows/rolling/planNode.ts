@@ -58,10 +58,12 @@ export interface NodePlan {
  * Plans one node. Rejects with `HttpFailure`.
  *
  * @param updates `null` if the node is offline.
+ * @param earlierNodes the nodes that the run handles before this one.
  */
 export async function planNode(
   node: string,
   updates: NodeUpdates | null,
+  earlierNodes: readonly string[],
   inputs: PlanInputs,
 ): Promise<NodePlan> {
   const { cluster, liveState, settings } = inputs;
@@ -69,7 +71,7 @@ export async function planNode(
   const { guests, undetermined, stoppedCount } =
     updates === null
       ? { guests: [], undetermined: [], stoppedCount: null }
-      : await planGuests(cluster, node, settings.acceptsRisks);
+      : await planGuests(cluster, node, settings.acceptsRisks, mode === 'update' ? earlierNodes : []);
   const bootGuests = updates === null ? [] : await readBootGuests(liveState.probe, node);
   const maintenance = maintenanceReason({ name: node, guests }, mode, liveState.facts, inputs.haOptions);
   const state = planSteps(node, guests, maintenance !== null, inputs);

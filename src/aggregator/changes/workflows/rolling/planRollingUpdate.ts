@@ -6,6 +6,7 @@ import {
   type ExplainedFinding,
   toRankedMessage,
 } from '../../../../contract/operate/findingCatalog.ts';
+import { firstVersionWith } from '../../../../contract/proxmoxVersions.ts';
 import type { DurationEstimate, PlannedNode } from '../../../../contract/rolling/rollingPreview.ts';
 import type { RollingPreviewRequest } from '../../../../contract/rolling/rollingRoutes.ts';
 import { hasPrivilege } from '../../../../pve/permissions.ts';
@@ -65,7 +66,7 @@ export async function planRollingUpdate(
   const { mode, accept_risks: acceptsRisks = false } = request;
   const shutdownPolicy = haOptions?.shutdownPolicy ?? null;
   const offNodes = findIntentionallyOffNodes(cluster, liveState);
-  const names = orderNodes(cluster.key, liveState, request.nodes, offNodes);
+  const names = await orderNodes(cluster.key, liveState, request, offNodes);
   const status = await readCephStatus(cluster, liveState.facts);
   const usesCeph = 'value' in status || (status.kind !== 'notInstalled' && status.kind !== 'unsupported');
   const alwaysReboot = mode === 'reboot' || request.always_reboot === true;
@@ -97,7 +98,10 @@ export async function planRollingUpdate(
       isUpToDate(updates, cluster.clock.now()) &&
       !needsCephRestart(outdatedDaemons, name);
     if (canOmitNodes && isCurrent) upToDateNodes.push(name);
-    else nodePlans.push(await planNode(name, updates, inputs));
+    else {
+      const earlierNodes = nodePlans.map(({ state }) => state.name);
+      nodePlans.push(await planNode(name, updates, earlierNodes, inputs));
+    }
   }
 
   const checks = 'value' in status ? reviewableChecks(status.value) : [];
@@ -205,13 +209,16 @@ function findIntentionallyOffNodes(cluster: RollingCluster, { facts }: LiveState
     .map(({ name }) => name);
 }
 
-/** Returns the nodes in update order. By default, the HA master comes last, so that its role moves only once. */
-function orderNodes(
+/**
+ * Returns the nodes in update order. By default, the HA master comes last, so that its role moves only once. Before that
+ * counts, an update starts with the nodes that would refuse the guests of the others.
+ */
+async function orderNodes(
   cluster: string,
-  { facts, haRows }: LiveState,
-  requested: readonly string[] | undefined,
+  { facts, haRows, probe }: LiveState,
+  { mode, nodes: requested }: RollingPreviewRequest,
   offNodes: readonly string[],
-): string[] {
+): Promise<string[]> {
   const all = facts.nodes.map(({ name }) => name);
   for (const [index, node] of (requested ?? []).entries()) {
     if (!all.includes(node))
@@ -224,6 +231,11 @@ function orderNodes(
       throw new ChangeRejectedError(422, 'duplicate_node', messages.nodeRepeated({ node }));
   }
   const master = haRows.find(({ type }) => type === 'master')?.node;
-  all.sort((a, b) => Number(a === master) - Number(b === master) || compareNatural(a, b));
+  const outdated = new Set<string>();
+  for (const { name, online } of mode === 'update' ? facts.nodes : [])
+    if (online === true && (await probe.isOlderThan(name, firstVersionWith.guestIdentity)))
+      outdated.add(name);
+  const rank = (name: string): number => (outdated.has(name) ? 0 : 2) + Number(name === master);
+  all.sort((a, b) => rank(a) - rank(b) || compareNatural(a, b));
   return (requested ?? all).filter((name) => !offNodes.includes(name));
 }

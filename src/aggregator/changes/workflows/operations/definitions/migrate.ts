@@ -25,7 +25,7 @@ import { assessMigration, blockersOf, findingsOf, guestBlocker } from '../migrat
 import { findMoveFailure, isLeftStopped, moveRecoveryHint } from '../moveResult.ts';
 import { operationStepMessages } from '../operationStepMessages.ts';
 import { toTargetFinding } from '../placementRisks.ts';
-import { isRiskOrUnknown, rankTargets } from '../targetRanking.ts';
+import { hindersReturn, isRiskOrUnknown, rankTargets } from '../targetRanking.ts';
 
 /** The migrate operation, with its live checks and its list of target nodes. */
 export const migrate = guestOperation(declaration, {
@@ -120,6 +120,7 @@ export const migrate = guestOperation(declaration, {
               ...(isLive ? [migrationCheckMessages.liveMigration()] : []),
               ...(assessment.hasLocalDisks ? [copyText] : []),
               ...warnings.flatMap(({ topic, text }) => (topic === 'memory' ? [] : [text])),
+              ...findings.filter(hindersReturn).map(({ text }) => text),
             ].join(' · '),
             hasWarning: warnings.length > 0,
             unavailableReason: summarize(blockersOf(findings)) || null,

@@ -1,0 +1,5 @@
+/** The versions of pve-manager that behavior depends on. */
+export const firstVersionWith = {
+  /** A guest gets an identity at its next configuration write, and can then move only to nodes that keep it. */
+  guestIdentity: '9.2.33',
+} as const;
