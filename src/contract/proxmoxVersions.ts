@@ -2,4 +2,6 @@
 export const firstVersionWith = {
   /** A guest gets an identity at its next configuration write, and can then move only to nodes that keep it. */
   guestIdentity: '9.2.33',
+  /** The node that receives the call needs it, whichever node the call names. */
+  maintenanceApi: '9.2.33',
 } as const;

@@ -15,6 +15,7 @@ import { matchRoute } from './routes/routeTable.ts';
 import { ClusterView } from './world/clusterView.ts';
 import { isServiceStopped } from './world/connectivity.ts';
 import type { SimNode } from './world/model.ts';
+import { hasManagerVersion } from './world/packages.ts';
 import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
 import { uploadRoute } from './writes/upload.ts';
@@ -162,7 +163,7 @@ export class NodeApi {
     upload?: Awaited<ReturnType<typeof receiveUpload>>,
   ): unknown {
     const match = matchWrite(method, path);
-    if (match === null) {
+    if (match === null || !this.#hasRoute(match.route)) {
       if (isGuestOrHaPath(path) && !this.#view().quorate) {
         throw new PveError(500, 'cluster not ready - no quorum?\n');
       }
@@ -176,6 +177,10 @@ export class NodeApi {
     const view = match.route.isHandledLocally === true ? this.#view() : this.#viewFor(match.parameters.node);
     if (isServiceStopped(view.node, 'pvedaemon')) throw connectionRefused();
     return runWrite({ match, view, live: cluster, identity, rawParams: provided, file: upload?.file });
+  }
+
+  #hasRoute({ sinceVersion }: { readonly sinceVersion?: string }, node = this.node): boolean {
+    return sinceVersion === undefined || hasManagerVersion(node.packages, sinceVersion);
   }
 
   #view(): ClusterView {

@@ -254,7 +254,7 @@ describe('everyday jobs, started from a row of the tree', function () {
   });
 
   it('puts a node into maintenance, and watches it drain', async () => {
-    await menu('pve1', 'Maintenance > Enter Maintenance in Terminal…');
+    await menu('pve1', 'Maintenance > Enter Maintenance Mode…');
     await waitForTerminalText(
       workbench,
       /ssh root@127\.1\.0\.1 ha-manager crm-command node-maintenance enable pve1/,

@@ -6,7 +6,7 @@ export const accessLevelMessages = defineMessages('accessLevel', {
   watchLimits: 'Backups on storages stay unchecked.',
   watchRisk: 'The token can read all settings, but change nothing.',
   operate: 'Also manages guests, nodes and HA, and checks backups.',
-  operateLimits: 'Jobs, services, cleanups and parts of a recovery need a root shell.',
+  operateLimits: 'Jobs, services, maintenance mode, cleanups and parts of a recovery need a root shell.',
   operateRisk: 'The token itself could delete guests and backups.',
   full: 'Also edits jobs, frees space, starts services and recovers hosts.',
   fullLimits: 'Only root-only settings, such as bind mounts, need a shell.',

@@ -41,6 +41,11 @@ export const drainPlanSchema = lazyObject(() => ({
   /** Pass as `drain_node` to `POST /operate`. `null` from an aggregator that does not support that field. */
   node: lenientText,
   steps: lenientRows(drainStepSchema),
+  can_enter_maintenance: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('For a plan with a `maintenance` step: whether the caller can run `enter_maintenance`.'),
   /** Number of stopped guests, which stay on the node. */
   stopped: lenientNumber,
   /** Why the node should not be powered off or rebooted afterward, as sentences. These still apply after the guests have been migrated. */

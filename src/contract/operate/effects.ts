@@ -1,3 +1,4 @@
+import type { MaintenanceAction } from './maintenanceMode.ts';
 import type { NewBackupJob } from './newBackupJob.ts';
 
 /** What a change would do to its subject. The aggregator's guards judge these, whichever path the change takes. */
@@ -35,6 +36,11 @@ export type Effect =
   | {
       /** The node becomes available to HA, which moves the guests that prefer it. */
       readonly kind: 'returnNode';
+    }
+  | {
+      /** HA moves its guests off the node, or back to it. */
+      readonly kind: 'switchMaintenance';
+      readonly action: MaintenanceAction;
     }
   | { readonly kind: 'removeSnapshot'; readonly name: string }
   | { readonly kind: 'removeDisk'; readonly disk: string }

@@ -14,6 +14,15 @@ const powerOff = {
   options: {},
 } as const satisfies Partial<OperationDeclaration>;
 
+/** Their commands are no operation commands, because they fall back to a terminal. */
+const maintenance = {
+  ...onNode,
+  command: null,
+  options: {},
+  requiredPrivileges: () => privilegesOn('/', 'Sys.Modify'),
+  preconditions: { quorum: 'always' },
+} as const satisfies Partial<OperationDeclaration>;
+
 const services = startableServices.join(', ');
 
 /** The operations on a node. */
@@ -52,6 +61,22 @@ export const nodeOperations = {
       { kind: 'bootNode', copiesStayOff: options.copies_stay_off === true },
       { kind: 'returnNode' },
     ],
+  },
+  enter_maintenance: {
+    ...maintenance,
+    title: messages.enterMaintenance(),
+    progressTitle: messages.enterMaintenanceProgress(),
+    cli: { summary: messages.enterMaintenanceSummary() },
+    confirmationTitle: (node) => messages.enterMaintenanceTitle({ node }),
+    effects: () => [{ kind: 'switchMaintenance', action: 'enable' }],
+  },
+  leave_maintenance: {
+    ...maintenance,
+    title: messages.leaveMaintenance(),
+    progressTitle: messages.leaveMaintenanceProgress(),
+    cli: { summary: messages.leaveMaintenanceSummary() },
+    confirmationTitle: (node) => messages.leaveMaintenanceTitle({ node }),
+    effects: () => [{ kind: 'switchMaintenance', action: 'disable' }],
   },
   start_service: {
     ...onNode,

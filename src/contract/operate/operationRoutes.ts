@@ -308,8 +308,12 @@ export const operationRoutes = {
           z.object({
             verb: z
               .enum(operationNames)
-              .describe('`migrate`, or `start` for a guest that the drain shut down.'),
+              .describe(
+                '`migrate`, `start` for a guest that the drain shut down, or `leave_maintenance` if the drain enabled that mode.',
+              ),
             vmid: z.number().optional().describe('The guest.'),
+            node: z.string().optional().describe('The node that leaves maintenance mode.'),
+            depends_on: z.array(z.number()).optional().describe('The steps that must succeed first.'),
             name: z.string().nullable().optional().describe('Its name when it left.'),
             options: z.record(z.string(), z.unknown()).optional().describe('The options of the operation.'),
           }),

@@ -77,8 +77,7 @@ export const haStackStateMessages = defineMessages('haStackState', {
   lrmMaintenance: 'Maintenance',
   lrmDraining: 'Maintenance ({count} HA {count:resource|resources} remaining)',
   lrmMaintenanceExplanation: 'HA will move guests off this node and move them back after maintenance.',
-  lrmMaintenanceNextStep:
-    'Monitor the drain. To end maintenance, run "ha-manager crm-command node-maintenance disable NODE".',
+  lrmMaintenanceNextStep: 'Monitor the drain. To end maintenance, run Leave Maintenance Mode on the node.',
   lrmUnresponsiveInMaintenance: 'Maintenance, LRM not responding',
   lrmUnresponsiveInMaintenanceExplanation:
     'The node is online, but its LRM has stopped reporting, so its remaining resources are not being moved.',

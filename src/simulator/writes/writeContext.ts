@@ -23,6 +23,8 @@ export interface WriteRoute {
   readonly method: 'POST' | 'PUT' | 'DELETE';
   /** Path below `/api2/json`, with `{name}` for parameters. */
   readonly template: string;
+  /** The first version of pve-manager that has the route. */
+  readonly sinceVersion?: string;
   readonly rules: Rules;
   /** Returns stricter rules when parameters depend on each other. */
   rulesFor?(provided: Params): Rules;

@@ -16,6 +16,7 @@ import { haRuleRoutes } from './haRules.ts';
 import { templateRoutes } from './makeTemplate.ts';
 import { migrateRoutes } from './migrateGuest.ts';
 import { moveDiskRoutes } from './moveDisk.ts';
+import { nodeMaintenanceRoute } from './nodeMaintenance.ts';
 import { nodePowerRoutes } from './nodePower.ts';
 import { pauseRoutes } from './pauseGuest.ts';
 import { poolWriteRoutes } from './poolWrites.ts';
@@ -50,6 +51,7 @@ export const writeRoutes: readonly WriteRoute[] = [
   ...downloadRoutes,
   uploadRoute,
   ...nodePowerRoutes,
+  nodeMaintenanceRoute,
   ...startServiceRoutes,
   ...replicationJobRoutes,
   ...backupJobRoutes,

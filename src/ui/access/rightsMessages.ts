@@ -11,7 +11,7 @@ export const rightsMessages = defineMessages('rights', {
   downloads: 'Download images and templates',
   jobs: 'Edit backup and replication jobs',
   space: 'Free space',
-  services: 'Start services and OSDs',
+  services: 'Start services and OSDs, and switch maintenance mode',
   recovery: 'Recover guests with their pools and jobs',
 
   available: 'Works',

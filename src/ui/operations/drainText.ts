@@ -28,6 +28,7 @@ export function drainLines({
   stopped,
   warnings,
   consequences = [],
+  can_enter_maintenance: canEnterMaintenance,
 }: Omit<DrainPlan, 'node'>): string[] {
   const moved = steps.filter(({ action }) => action === 'migrate');
   const shutDown = steps.filter(({ action }) => action === 'shutdown');
@@ -46,7 +47,9 @@ export function drainLines({
     ...(migrating.length === 0
       ? []
       : [nodeImpactMessages.alreadyMigrating({ guests: migrating.map(formatGuestLabel).join(', ') })]),
-    ...(haManagedCount === 0 ? [] : [nodeImpactMessages.movedByHa({ count: haManagedCount })]),
+    ...(haManagedCount === 0
+      ? []
+      : [nodeImpactMessages[canEnterMaintenance ? 'movedByDrain' : 'movedByHa']({ count: haManagedCount })]),
     ...(shutDown.length === 0
       ? []
       : [nodeImpactMessages.willShutDown({ count: shutDown.length }), ...withReasons(shutDown)]),
@@ -83,7 +86,8 @@ export function drainPreview(plan: DrainPlan, chosen: readonly OperationStep[] =
       : [],
   );
   const stopped = plan.stopped ? [nodeImpactMessages.stoppedRemain({ count: plan.stopped })] : [];
-  return toPreview(findings, { vmids: [], notes: [...moves, ...stopped] });
+  const maintenance = plan.can_enter_maintenance ? [nodeImpactMessages.entersMaintenance()] : [];
+  return toPreview(findings, { vmids: [], notes: [...maintenance, ...moves, ...stopped] });
 }
 
 function withReasons(steps: readonly DrainStep[]): string[] {
@@ -120,11 +124,12 @@ export function undecidedSteps({ steps }: Pick<DrainPlan, 'steps'>): DrainStep[]
  * @param stopsUsers whether a guest that serves a storage is shut down only after all users of that storage.
  */
 export function drainSteps(
-  { steps }: Pick<DrainPlan, 'steps'>,
+  plan: Pick<DrainPlan, 'steps' | 'can_enter_maintenance'> & Partial<Pick<DrainPlan, 'node'>>,
   vmidsToShutDown: readonly number[] = [],
   vmidsToMigrate: readonly number[] = [],
   stopsUsers = false,
 ): OperationStep[] {
+  const { steps, node } = plan;
   const chosen = steps.flatMap(
     ({ action, vmid, name, target, possible_target: possibleTarget }): OperationStep[] => {
       if (action === 'undecided' && possibleTarget !== undefined && vmidsToMigrate.includes(vmid))
@@ -136,7 +141,24 @@ export function drainSteps(
         : [];
     },
   );
-  return stopsUsers ? withUserShutdowns(steps, chosen) : chosen;
+  const guestSteps = stopsUsers ? withUserShutdowns(steps, chosen) : chosen;
+  // HA would also move a guest that has no safe target, so all of those must be gone first.
+  const isDecided = undecidedSteps(plan).every(({ vmid }) => guestSteps.some((step) => step.vmid === vmid));
+  return plan.can_enter_maintenance && isDecided && node != null
+    ? [
+        ...guestSteps,
+        { operation: 'enter_maintenance', node, options: {}, depends_on: [...guestSteps.keys()] },
+      ]
+    : guestSteps;
+}
+
+/** Returns whether the steps of a drain move or shut down every guest of its plan. */
+export function coversAllGuests({ steps }: DrainPlan, chosen: readonly OperationStep[]): boolean {
+  const entersMaintenance = chosen.some(({ operation }) => operation === 'enter_maintenance');
+  return steps.every(
+    ({ vmid, action }) =>
+      (action === 'maintenance' && entersMaintenance) || chosen.some((step) => step.vmid === vmid),
+  );
 }
 
 /** Returns the guests whose storage a drain's shutdowns take away, in the order in which to shut them down. */
@@ -240,7 +262,8 @@ export function remainingGuestLines(plan: DrainPlan, run: DrainRun): string[] {
     const step = plan.steps.find((item) => item.vmid === vmid);
     if (step === undefined) return nodeImpactMessages.notInPlan();
     return step.action === 'maintenance'
-      ? nodeImpactMessages.awaitingMaintenance()
+      ? (run.results.find(({ op }) => op === 'enter_maintenance')?.message ??
+          nodeImpactMessages.awaitingMaintenance())
       : (step.reason ?? nodeImpactMessages.leftRunning());
   };
   return [

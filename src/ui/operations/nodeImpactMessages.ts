@@ -9,7 +9,10 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   targetUnchecked: 'The target node could not be fully checked for these guests:',
   alreadyMigrating: 'Already migrating: {guests}.',
   movedByHa:
-    '{count} {count:guest|guests} will stay until the node is in maintenance mode, and HA will then migrate {count:it|them}. You can enable maintenance mode only from the Proxmox shell.',
+    '{count} {count:guest|guests} will stay until the node is in maintenance mode, and HA will then migrate {count:it|them}. In this cluster, you have to enable that mode in the shell of a node.',
+  movedByDrain:
+    'HA will migrate {count} {count:guest|guests} in maintenance mode, which the drain enables after all other guests have left.',
+  entersMaintenance: 'Maintenance mode will be enabled last, until you bring the guests back.',
   willShutDown: '{count} {count:guest|guests} cannot be migrated and will be shut down:',
   noSafeTarget:
     'No safe target node was found for {count} {count:guest|guests}. You can choose how to handle {count:it|them} in the next step:',
@@ -26,6 +29,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
   remainingUnknown:
     'The guest list could not be loaded after the drain, so other guests may still be running on the node.',
 
+  leavesMaintenance: 'Maintenance mode will be disabled, so HA will move its guests back.',
   willMigrateBack: '{count} {count:guest|guests} will be migrated back: {guests}.',
   willStart: '{count} {count:guest|guests} will be started: {guests}.',
   colocatedGuestsMove: 'Because of a keep-together rule, HA will also move {guests}.',

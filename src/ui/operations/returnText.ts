@@ -31,6 +31,7 @@ export function returnLines(
   };
   const moved = summarize(namesOf('migrate'), nodeImpactMessages.willMigrateBack);
   return [
+    ...(steps.some(isLeavingMaintenance) ? [nodeImpactMessages.leavesMaintenance()] : []),
     ...moved,
     ...(colocatedGuests.length === 0
       ? []
@@ -42,6 +43,11 @@ export function returnLines(
     ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
     ...summarize(namesOf('start'), nodeImpactMessages.willStart),
   ];
+}
+
+/** Returns whether a step is the one that the steps for the guests wait for. */
+export function isLeavingMaintenance({ operation }: OperationStep): boolean {
+  return operation === 'leave_maintenance';
 }
 
 type GuestLookup = (vmid: number) => Pick<NamedGuest, 'kind'> | undefined;

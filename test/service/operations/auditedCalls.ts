@@ -134,6 +134,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'DELETE /nodes/{node}/tasks/{upid}': {},
   'POST /nodes/{node}/status': { sends: ['command'] },
   'POST /nodes/{node}/wakeonlan': {},
+  'PUT /nodes/{node}/maintenance': { sends: ['maintenance-mode'] },
   'POST /cluster/backup': {
     sends: ['all', 'compress', 'exclude', 'mode', 'notes-template', 'pool', 'remove', 'schedule', 'vmid'],
     // The job would otherwise prune by the storage's retention, and a repeated call would create a second job.

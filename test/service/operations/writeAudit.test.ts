@@ -81,6 +81,7 @@ class WriteExerciser {
     await this.#haGroups();
     await this.#consoles();
     await this.#rollingUpdate();
+    await this.#maintenance();
     await this.#nodes();
   }
 
@@ -363,6 +364,14 @@ class WriteExerciser {
       () => this.#service.request('mira', 'GET', '/rolling-updates/audit'),
       (run) => run.body.state === 'succeeded',
     );
+  }
+
+  async #maintenance(): Promise<void> {
+    const { nodes } = worldOf(this.#service, 'rack');
+    for (const { packages } of nodes.values())
+      Object.assign(packages.byName.get('pve-manager') ?? {}, { installed: '9.3.1', candidate: '9.3.1' });
+    for (const operation of ['enter_maintenance', 'leave_maintenance'] as const)
+      await this.#operate('rack', [{ operation, node: 'rack-n03' }]);
   }
 
   async #nodes(): Promise<void> {

@@ -5,6 +5,7 @@ import type { PlanReply } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun } from '../../../contract/intent/run.ts';
 import { worstFirst } from '../../../contract/operate/finding.ts';
 import { operationRoutes } from '../../../contract/operate/operationRoutes.ts';
+import { operations } from '../../../contract/operate/operations.ts';
 import type { ClusterSnapshot } from '../../../ha/prediction/clusterSnapshot.ts';
 import { drainProposal } from '../../changes/checks/consequences/drainProposal.ts';
 import { diffsHash } from '../../changes/checks/documentEntries/planHash.ts';
@@ -210,7 +211,14 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const plan = await intent.operate.drainPlan(cluster, params.node, snapshot);
       const moves = await intent.preview(cluster, drainProposal(plan, params.node, snapshot));
       const findings = [...(plan.ranked_findings ?? []), ...(moves.ranked_findings ?? [])];
-      return { ...plan, consequences: moves.consequences, ranked_findings: worstFirst(findings) };
+      const [, actor] = clusterAndActor(params, request);
+      return {
+        ...plan,
+        can_enter_maintenance:
+          plan.can_enter_maintenance && actor.has(operations.enter_maintenance.permission),
+        consequences: moves.consequences,
+        ranked_findings: worstFirst(findings),
+      };
     }),
   );
 }

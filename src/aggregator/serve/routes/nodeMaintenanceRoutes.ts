@@ -19,13 +19,15 @@ import { orNull } from '../../../http/orNull.ts';
 import type { AlarmEngine } from '../../alarms/engine/alarmEngine.ts';
 import { nodeStopWarnings } from '../../changes/checks/feasibility/stopWarnings.ts';
 import { nodeUserWarnings } from '../../changes/checks/feasibility/storageUsers.ts';
-import { guardDepartures, guardReturns } from '../../changes/checks/guards/replicas/haMoves.ts';
+import { guardEffects } from '../../changes/checks/guards/guardEffects.ts';
 import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
 import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
 import type { IntentService } from '../../changes/workflows/intentService.ts';
 import { mapReadErrors } from '../../changes/workflows/operations/operationService.ts';
 import {
+  afterLeavingMaintenance,
   guestListLagSeconds,
+  hasDrainEnteredMaintenance,
   type PolledGuests,
   readRecentRuns,
   returnSteps,
@@ -153,8 +155,9 @@ export function registerNodeMaintenanceRoutes(
       const cluster = resolveCluster(intent, params, request);
       const unchecked: ExplainedFinding[] = [];
       const probe = new ClusterProbe({ ...cluster.api, unchecked, forRoot: { unchecked } });
-      const guard = query.action === 'disable' ? guardReturns : guardDepartures;
-      const refusal = await mapReadErrors(cluster, guard(probe, params.node));
+      const effect = { kind: 'switchMaintenance', action: query.action ?? 'enable' } as const;
+      const subject = { kind: null, vmid: null, node: params.node };
+      const refusal = await mapReadErrors(cluster, guardEffects([effect], subject, probe));
       return {
         refusal: refusal && { code: refusal.code, message: refusal.message },
         warnings: explanationsOf(unchecked),
@@ -168,6 +171,9 @@ export function registerNodeMaintenanceRoutes(
     const entry = await loadCluster(params);
     const runs = await readRecentRuns(intent.store, cluster);
     const served = entry.record.checks?.servedStorages;
-    return { steps: returnSteps(runs, cluster, node, polledGuests(entry), served).map(toWireStep) };
+    const steps = returnSteps(runs, cluster, node, polledGuests(entry), served);
+    const haState = alarms.model.node(alarms.model.nodeId(entry.id, node))?.haState;
+    const leaves = haState === 'maintenance' && hasDrainEnteredMaintenance(runs, node);
+    return { steps: (leaves ? afterLeavingMaintenance(node, steps) : steps).map(toWireStep) };
   });
 }

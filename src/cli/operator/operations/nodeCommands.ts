@@ -7,6 +7,7 @@ import { withPreview } from '../../../ui/changes/applyConfirmation.ts';
 import { operationCommandMessages } from '../../../ui/flows/operations/operationCommandMessages.ts';
 import { fetchPreview, previewLines } from '../../../ui/operations/consequenceText.ts';
 import {
+  coversAllGuests,
   cutOffUsers,
   drainLines,
   drainPreview,
@@ -68,9 +69,8 @@ export const drainCommand = defineCommand<{
       if (preview !== null && process.stdout.isTTY && !options.json)
         printPreview(process.stdout, preview, true);
       else printResult(options, toWire(drainPlanSchema, shown), () => lines);
-      const isComplete = plan.steps.every(({ vmid }) => steps.some((step) => step.vmid === vmid));
       const freezesUsers = cutOffUsers(plan.steps, steps).some(({ vmid }) => !isShutDown(steps, vmid));
-      return isComplete && !freezesUsers ? exitCodes.ok : exitCodes.blocked;
+      return coversAllGuests(plan, steps) && !freezesUsers ? exitCodes.ok : exitCodes.blocked;
     }
     const isPreviewed = preview !== null && showsPreviews();
     if (!isPreviewed) printNotes(...lines);

@@ -1,4 +1,5 @@
 import { plainText } from '../../../base/text.ts';
+import type { MaintenanceAction } from '../../../contract/operate/maintenanceMode.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
@@ -18,7 +19,7 @@ export async function confirmHaMoves(
   context: FlowContext,
   clusterId: string,
   node: string,
-  action: 'enable' | 'disable',
+  action: MaintenanceAction,
 ): Promise<boolean> {
   const entry = context.model.clusterEntry(clusterId);
   if (entry === undefined) return false;

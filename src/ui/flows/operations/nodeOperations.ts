@@ -1,7 +1,13 @@
 import { formatNameList } from '../../../base/format.ts';
 import { plainText } from '../../../base/text.ts';
 import { guestTitle } from '../../../contract/guestName.ts';
+import { reasonCodes } from '../../../contract/intent/reasonCodes.ts';
 import type { DrainPlan, DrainStep } from '../../../contract/operate/drain.ts';
+import {
+  type MaintenanceAction,
+  maintenanceArgs,
+  maintenanceOperations,
+} from '../../../contract/operate/maintenanceMode.ts';
 import type { OperationStep } from '../../../contract/operate/operationRoutes.ts';
 import { type OperationOn, operations } from '../../../contract/operate/operations.ts';
 import type { OptionValues } from '../../../contract/operate/optionDeclarations.ts';
@@ -30,7 +36,7 @@ import { askWithPreview } from '../askWithPreview.ts';
 import { knownRecordId, presetOptionsOf, rowIdsOf } from '../commandArguments.ts';
 import type { FlowContext } from '../flowContext.ts';
 import { pickBySearch } from '../pickers.ts';
-import { type ClusterAccess, checkClusterAccess, confirmOnCluster } from './clusterAccess.ts';
+import { type ClusterAccess, checkClusterAccess, confirmOnCluster, readAccessTo } from './clusterAccess.ts';
 import { confirmHaMoves } from './confirmHaMoves.ts';
 import { operationCommandMessages } from './operationCommandMessages.ts';
 import { promptForOptions } from './optionPrompts.ts';
@@ -45,6 +51,16 @@ type ChosenNode = ClusterAccess & { readonly node: string; readonly clusterId: s
 const maxConcurrentWakeUps = 10;
 /** VS Code truncates a notification after this many characters. */
 const maxNotificationLength = 1_000;
+
+/** The refusals that do not apply to `root` in a shell. */
+const needsShellReasons: ReadonlySet<string | null> = new Set([
+  reasonCodes.unsupported,
+  'token_lacks_privilege',
+  'permission_missing',
+  'writes_disabled',
+  'endpoint_writes_disabled',
+  'cluster_unreachable',
+]);
 
 /** Returns the node that a command was invoked on, or prompts for one, and checks access to its cluster. */
 export async function chooseNode(
@@ -131,7 +147,8 @@ async function confirmOperation(
     title: nodeAction(operation, nameText(node), options),
     lines: (check?.notes ?? []).map((note) => plainText(note, 600)),
   };
-  return (await confirmOnCluster(context, clusterId, dialog, { start: title })) && options;
+  const isConfirmed = await confirmOnCluster(context, clusterId, dialog, { start: title });
+  return isConfirmed && accepting({ options }, risksIn(check?.ranked_findings)).options;
 }
 
 /** Shows the preview with any risks, and asks for the node's name. Returns the step's options, or `undefined` on cancel. */
@@ -195,7 +212,7 @@ async function confirmAndDrain(
     predictionPageKey({ clusterId, nodes: [node], mode: 'maintenance' }),
   );
   const choice = await askToDrain(context, node, plan);
-  if (choice === 'terminal') await openMaintenanceTerminal(context, clusterId, node, true);
+  if (choice === 'terminal') await openMaintenanceTerminal(context, clusterId, node, 'enable');
   if (choice !== 'drain') return;
   const movable = undecided.filter((step) => step.possible_target !== undefined);
   const vmidsToMigrate = await pickGuests(
@@ -274,7 +291,10 @@ function askToDrain(
       title: operationCommandMessages.drainQuestion({ node }),
       ...(preview === null ? { remarks: drainLines(plan) } : { preview }),
     },
-    { drain: hasWork ? operationCommandMessages.drainButton() : null, terminal: terminalButton(plan) },
+    {
+      drain: hasWork ? operationCommandMessages.drainButton() : null,
+      terminal: plan.can_enter_maintenance ? null : maintenanceButton(plan),
+    },
     ['terminal'],
   );
 }
@@ -290,11 +310,11 @@ async function promptToRetryDrain(
   const text = `${summary} ${lines.join(' ')}`;
   const choice = await context.host.notify('warning', text, {
     retry: operationCommandMessages.retryDrain(),
-    terminal: terminalButton(plan),
+    maintenance: maintenanceButton(plan),
     showAll: text.length > maxNotificationLength ? operationCommandMessages.showAll() : null,
   });
   if (choice === 'retry') await drainNode(context, nodeId);
-  if (choice === 'terminal') await setNodeMaintenance(context, true, nodeId);
+  if (choice === 'maintenance') await setNodeMaintenance(context, true, nodeId);
   if (choice === 'showAll') {
     const content = [summary, '', ...lines, ''].join('\n');
     await context.host.showText({ kind: 'text', name: operationCommandMessages.drainOperation(), content });
@@ -323,7 +343,7 @@ async function pickGuests(
   return chosen?.map(({ vmid }) => vmid);
 }
 
-/** Enables or disables HA maintenance mode for a node. Proxmox supports this only in the node's shell. */
+/** Enables or disables HA maintenance mode for a node. If the aggregator cannot, it opens a terminal with the command. */
 export async function setNodeMaintenance(
   context: FlowContext,
   enable: boolean,
@@ -337,29 +357,37 @@ export async function setNodeMaintenance(
       : commandTarget;
   if (id === undefined) return;
   const node = model.node(id);
-  if (node !== undefined) await openMaintenanceTerminal(context, model.clusterIdOf(id), node.name, enable);
+  const entry = model.clusterEntry(model.clusterIdOf(id) ?? '');
+  if (node === undefined || entry === undefined) return;
+  const action = enable ? 'enable' : 'disable';
+  const operation = maintenanceOperations[action];
+  const { active, cluster } = readAccessTo(context, entry);
+  const [check] = await context.host.progress(
+    operationCommandMessages.checkingNode({ node: nameText(node.name) }),
+    () => active.intent.checkSteps(cluster, [{ operation, node: node.name, options: {} }]).catch(() => []),
+  );
+  if (check === undefined || needsShellReasons.has(check.reason))
+    await openMaintenanceTerminal(context, entry.id, node.name, action);
+  else await runNodeOperation(context, operation, id, undefined);
 }
 
 /** Opens a terminal with the `ha-manager` command that toggles maintenance mode. */
 async function openMaintenanceTerminal(
   context: FlowContext,
-  clusterId: string | undefined,
+  clusterId: string,
   node: string,
-  enable: boolean,
+  action: MaintenanceAction,
 ): Promise<void> {
-  const action = enable ? 'enable' : 'disable';
-  if (!(await confirmHaMoves(context, clusterId ?? '', node, action))) return;
-  const args = ['ha-manager', 'crm-command', 'node-maintenance', action, node];
+  if (!(await confirmHaMoves(context, clusterId, node, action))) return;
   openSshTerminal(context, {
     clusterId,
     node,
     terminalName: operationCommandMessages.maintenanceTerminalName({ node }),
-    args,
+    args: maintenanceArgs(action, node),
   });
 }
 
-function terminalButton({ steps }: DrainPlan): string | null {
-  return steps.some(({ action }) => action === 'maintenance')
-    ? operationCommandMessages.openMaintenanceTerminal()
-    : null;
+function maintenanceButton({ steps, can_enter_maintenance: canEnter }: DrainPlan): string | null {
+  if (!steps.some(({ action }) => action === 'maintenance')) return null;
+  return operationCommandMessages[canEnter ? 'enterMaintenanceButton' : 'openMaintenanceTerminal']();
 }

@@ -54,6 +54,8 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   selectMaintenanceNode: 'Select a node',
   haMovesUnchecked: 'The migrations by HA may overwrite replicas that were not checked.',
   openMaintenanceTerminal: 'Open Maintenance Terminal',
+  enterMaintenanceButton: 'Enter Maintenance Mode…',
+  leaveMaintenanceButton: 'Leave Maintenance Mode…',
   maintenanceTerminalName: '{node}: maintenance',
   unlockTerminalName: '{node}: unlock {vmid}',
   invalidTerminalTarget:

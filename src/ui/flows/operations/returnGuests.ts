@@ -2,7 +2,13 @@ import type { OperationStep } from '../../../contract/operate/operationRoutes.ts
 import { UserFacingError } from '../../host/userFacingError.ts';
 import { fetchPreview } from '../../operations/consequenceText.ts';
 import { maxConcurrentMigrations } from '../../operations/drainText.ts';
-import { findColocatedGuests, isInMaintenance, returnLines, stepLabel } from '../../operations/returnText.ts';
+import {
+  findColocatedGuests,
+  isInMaintenance,
+  isLeavingMaintenance,
+  returnLines,
+  stepLabel,
+} from '../../operations/returnText.ts';
 import { consequenceFindings } from '../../preview/releasedFindings.ts';
 import { toPreview } from '../../preview/toPreview.ts';
 import type { FlowContext } from '../flowContext.ts';
@@ -28,11 +34,12 @@ export async function returnGuests(context: FlowContext, argument: unknown): Pro
   const { node, connection, cluster, clusterId } = chosen;
   const allSteps = await callServer(chosen.active, (intent) => intent.returnSteps(cluster, node));
   if (allSteps.length === 0) throw new UserFacingError(operationCommandMessages.nothingToReturn({ node }));
-  if (allSteps.some(({ operation }) => operation === 'migrate') && isInMaintenance(model, clusterId, node)) {
+  const staysInMaintenance = isInMaintenance(model, clusterId, node) && !allSteps.some(isLeavingMaintenance);
+  if (staysInMaintenance && allSteps.some(({ operation }) => operation === 'migrate')) {
     const choice = await context.host.ask(
       operationCommandMessages.stillInMaintenance({ node }),
       operationCommandMessages.stillInMaintenanceDetail(),
-      { terminal: operationCommandMessages.openMaintenanceTerminal() },
+      { leave: operationCommandMessages.leaveMaintenanceButton() },
     );
     if (choice !== undefined) await setNodeMaintenance(context, false, model.nodeId(clusterId, node));
     return;
@@ -62,19 +69,20 @@ async function confirmSteps(
   const title = operationCommandMessages.returnTitle({ node });
   const guestOf = (vmid: number) => context.model.guest(context.model.guestId(clusterId, vmid));
   const lines = returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps));
+  const guestSteps = steps.filter((step) => !isLeavingMaintenance(step));
   const choice = await confirmOnCluster(
     context,
     clusterId,
     { title, lines, preview: toPreview(findings, { vmids: [] }) },
     {
       confirm: operationCommandMessages.returnButton(),
-      choose: steps.length > 1 ? operationCommandMessages.chooseGuestsButton() : null,
+      choose: guestSteps.length > 1 ? operationCommandMessages.chooseGuestsButton() : null,
     },
     ['choose'],
   );
   if (choice !== 'choose') return choice === 'confirm' ? steps : [];
   const picked = await context.host.pickMany(
-    steps.map((step) => ({
+    guestSteps.map((step) => ({
       label: stepLabel(step, guestOf),
       description: step.operation,
       picked: true,
@@ -83,9 +91,8 @@ async function confirmSteps(
     { title, placeHolder: operationCommandMessages.deselectGuests() },
   );
   if (picked === undefined || picked.length === 0) return [];
-  return confirmSteps(
-    context,
-    chosen,
-    picked.map(({ step }) => step),
-  );
+  return confirmSteps(context, chosen, [
+    ...steps.filter(isLeavingMaintenance),
+    ...picked.map(({ step }) => step),
+  ]);
 }

@@ -42,6 +42,8 @@ export const effectMessages = defineFindings('effect', {
   guestsGoDown: outage('Running guests', '{names} will be shut down'),
   haGuestsGoDown: outage('HA guests', 'HA will stop or, if it can, move {names}'),
   wakes: informs('Power', 'Will be woken'),
+  entersMaintenance: informs('Maintenance mode', 'HA will move its guests to other nodes'),
+  leavesMaintenance: informs('Maintenance mode', 'Will end, and HA will move its guests back'),
   startsService: informs('Service', '{service} will be started'),
   joinsHa: informs('HA', 'Will manage the guest'),
   leavesHa: weakens('Failover', 'No restart if its node fails'),

@@ -13,7 +13,7 @@ import { readEffectOutages } from './effectOutages.ts';
 import { guardDiskRemoval } from './guestData/movedDiskRules.ts';
 import { nodeWorkRules, snapshotWorkRules } from './otherWorkRules.ts';
 import { stopRules } from './ownGuest.ts';
-import { guardFailbacks, guardShutdownMoves } from './replicas/haMoves.ts';
+import { guardDepartures, guardFailbacks, guardReturns, guardShutdownMoves } from './replicas/haMoves.ts';
 import { guardNewReplica, guardReplicaOverwrite, guardReplicaRemoval } from './replicas/replicaRules.ts';
 import { firstRefusal, type Refusal } from './rules.ts';
 
@@ -80,6 +80,8 @@ async function guardEffect(
     );
   if (effect.kind === 'bootNode') return guardBoot(probe, node ?? '', effect);
   if (effect.kind === 'returnNode') return guardFailbacks(probe, { returningNode: node ?? '' });
+  if (effect.kind === 'switchMaintenance')
+    return (effect.action === 'enable' ? guardDepartures : guardReturns)(probe, node ?? '');
   if (effect.kind === 'changeRetention') return guardRetention(probe, effect.job, effect.retention);
   if (kind === null || vmid === null) throw new Error(`${effect.kind} needs a guest`);
   const guest = { kind, vmid, node: node ?? '', name };

@@ -288,8 +288,7 @@ export class ClusterProbe {
 
   /** Returns the major version of Proxmox VE on the node that responds; `null` when it cannot be read. */
   async majorVersion(): Promise<number | null> {
-    const response = await this.#memoize('version', () => orNull(pveApi.version.read(this.api)));
-    const major = Number.parseInt(response?.version ?? '', 10);
+    const major = Number.parseInt((await this.#version(null)) ?? '', 10);
     return Number.isNaN(major) ? null : major;
   }
 
@@ -306,13 +305,21 @@ export class ClusterProbe {
     return (await this.isOlderThan(node, '9.2.29')) === false;
   }
 
-  /** Returns whether a node's Proxmox VE is older than a release; `null` when its version cannot be read. */
-  async isOlderThan(node: string, release: string): Promise<boolean | null> {
-    const response = await this.#memoize(`version ${node}`, () =>
-      orNull(pveApi.nodeVersion.read(this.api, { node })),
+  /**
+   * Returns whether a node's Proxmox VE is older than a release; `null` when its version cannot be read.
+   *
+   * @param node `null` for the node that responds.
+   */
+  async isOlderThan(node: string | null, release: string): Promise<boolean | null> {
+    const version = await this.#version(node);
+    return version === null ? null : isOlder(version, release);
+  }
+
+  async #version(node: string | null): Promise<string | null> {
+    const response = await this.#memoize(`version ${node ?? ''}`, () =>
+      orNull(node === null ? pveApi.version.read(this.api) : pveApi.nodeVersion.read(this.api, { node })),
     );
-    const version = response?.version;
-    return version == null ? null : isOlder(version, release);
+    return response?.version ?? null;
   }
 
   /** Returns the pools that the token can see; `null` when they cannot be read. */

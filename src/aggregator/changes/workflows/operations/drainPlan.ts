@@ -22,6 +22,7 @@ import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { readHaOptions } from '../../facts/cluster/haOptions.ts';
 import { LiveHaRules } from '../../facts/cluster/liveHaRules.ts';
+import { canSwitchMaintenance } from '../../facts/cluster/maintenanceApi.ts';
 import type { ClusterApi } from '../../facts/clusterAccess.ts';
 import { DrainAssignment } from './drainAssignment.ts';
 import { drainFindings } from './drainFindings.ts';
@@ -77,6 +78,9 @@ export async function planDrain(
   const afterward = risks.map((text) => explain(formatOf(text).finding(), text));
   return {
     ...plan,
+    ...(plan.steps.some(({ action }) => action === 'maintenance') && {
+      can_enter_maintenance: await canSwitchMaintenance(new ClusterProbe(cluster.api)),
+    }),
     warnings: [...risks, ...plan.warnings],
     ranked_findings: worstFirst([
       ...about({ kind: 'node', name: node }, afterward),

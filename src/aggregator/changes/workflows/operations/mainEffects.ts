@@ -137,6 +137,8 @@ const mainEffects: Readonly<Record<OperationName, MainEffects>> = {
   reboot_node: powersOff(messages.nodeReboots),
   shut_down_node: powersOff(messages.nodeShutsDown),
   wake_node: always(messages.wakes),
+  enter_maintenance: always(messages.entersMaintenance),
+  leave_maintenance: always(messages.leavesMaintenance),
   start_service: ({ text }) => [messages.startsService.finding({ service: text('service') })],
   add_to_ha: setsHaState(messages.joinsHa),
   remove_from_ha: always(messages.leavesHa),

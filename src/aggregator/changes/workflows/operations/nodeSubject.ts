@@ -7,6 +7,7 @@ import type { Subject, SubjectKind } from './subject.ts';
 export interface NodeSubject extends Subject {
   readonly node: string;
   readonly isOnline: boolean | null;
+  readonly isInMaintenance: boolean | null;
   readonly uptimeSeconds: number | null;
 }
 
@@ -28,6 +29,7 @@ export const nodes: SubjectKind<NodeSubject> = {
       statusText: operationStepMessages.nodeStatus({ state }),
       target: `node/${found.name}`,
       isOnline: found.online,
+      isInMaintenance: found.maintenance,
       uptimeSeconds: found.uptimeSeconds,
     };
   },

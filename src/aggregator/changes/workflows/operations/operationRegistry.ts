@@ -30,6 +30,7 @@ import {
 } from './definitions/haResource.ts';
 import { groupOperations, ruleOperations } from './definitions/haSections.ts';
 import { armHa, disarmHa } from './definitions/haStack.ts';
+import { enterMaintenance, leaveMaintenance } from './definitions/maintenance.ts';
 import { migrate } from './definitions/migrate.ts';
 import { moveDisk } from './definitions/moveDisk.ts';
 import { rebootNode, shutDownNode, wakeNode } from './definitions/nodePower.ts';
@@ -107,6 +108,8 @@ const implementations: Partial<Implementations> & Omit<Implementations, GuestOpe
   unfreeze,
   set_boot: setBoot,
   remove_from_backup_job: removeFromBackupJob,
+  enter_maintenance: enterMaintenance,
+  leave_maintenance: leaveMaintenance,
   start_service: startService,
   test_restore: testRestore,
   ensure_pool: ensurePool,

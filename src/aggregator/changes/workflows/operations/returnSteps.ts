@@ -73,6 +73,21 @@ export function returnSteps(
   );
 }
 
+/** Returns whether the last operation that switched a node's maintenance mode was that of a drain. Runs are newest first. */
+export function hasDrainEnteredMaintenance(runs: readonly IntentRun[], node: string): boolean {
+  const switchesMode = (item: RunItem): boolean =>
+    item.node === node && item.op.endsWith('_maintenance') && item.status === 'succeeded';
+  return runs.find(({ results }) => results.some(switchesMode))?.drain_node === node;
+}
+
+/** Returns the steps behind one that ends maintenance mode, in which the node cannot receive guests. */
+export function afterLeavingMaintenance(node: string, steps: readonly OperationStep[]): OperationStep[] {
+  return [
+    { operation: 'leave_maintenance', node, options: {} },
+    ...steps.map((step) => ({ ...step, depends_on: [0] })),
+  ];
+}
+
 /** Replays the runs and returns the departures that no later step has undone, oldest first. */
 function findUnreturnedGuests(runs: readonly IntentRun[]): GuestDeparture[] {
   const byGuest = new Map<number, GuestDeparture[]>();

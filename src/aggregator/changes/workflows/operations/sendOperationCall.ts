@@ -66,6 +66,7 @@ const allowedCalls: readonly AllowedCall[] = [
   [guestConfigPath, ['digest', 'onboot', emptyDrive]],
   [/^\/nodes\/[^/]+\/status$/, ['command']],
   [/^\/nodes\/[^/]+\/wakeonlan$/, []],
+  [/^\/nodes\/[^/]+\/maintenance$/, ['maintenance-mode']],
   [/^\/nodes\/[^/]+\/services\/[a-z-]+\/start$/, []],
   [/^\/nodes\/[^/]+\/ceph\/start$/, [/^service=osd\.\d+$/]],
   [

@@ -3,11 +3,11 @@ import type { OperationStep } from '../../../../contract/operate/operationRoutes
 import { accepting, riskNotAccepted } from '../../../../contract/operate/risks.ts';
 import type { RunStore } from '../../../store/repositories/runRepository.ts';
 import { rollingMessages } from './rollingMessages.ts';
-import { guestParams, type RollingRunState } from './rollingState.ts';
+import { guestParams, type RollingRunState, rebootingNode } from './rollingState.ts';
 import { authorize, type StepContext, type StepResult } from './stepContext.ts';
 
 /**
- * Executes each migration, shutdown, start and reboot of a rolling update as an ordinary single-step run, which checks,
+ * Executes each operation of a rolling update as an ordinary single-step run, which checks,
  * logs, sends and verifies its call. Crash recovery only looks up the result, so no call bypasses the safety checks.
  *
  * After a crash, the parent rechecks its gates before it retries. A reboot that Proxmox may have received is never
@@ -69,7 +69,7 @@ export async function settleOperation(
   const { operation } = state;
   if (operation === null) return null;
   const node = state.nodes.find(({ name }) => name === operation.node);
-  const reboot = operation.vmid === null ? node?.reboot : null;
+  const reboot = rebootingNode(state)?.reboot;
   const found = await runs.find(operationUuid(state));
   const [item] = found?.items ?? [];
   if (item === undefined) {

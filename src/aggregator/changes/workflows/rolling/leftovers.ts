@@ -1,4 +1,5 @@
 import type { Message } from '../../../../base/messageCatalog.ts';
+import { maintenanceCommand } from '../../../../contract/operate/maintenanceMode.ts';
 import type { Leftover } from '../../../../contract/rolling/rollingUpdate.ts';
 import { formatNames } from '../../../../ha/checks/formatNames.ts';
 import { orNull } from '../../../../http/orNull.ts';
@@ -20,7 +21,7 @@ import {
   type NodeState,
   type RollingRunState,
 } from './rollingState.ts';
-import { maintenanceCommand, nooutCommand } from './shellCommands.ts';
+import { nooutCommand } from './shellCommands.ts';
 
 /** Finds changes that a rolling update has not reverted, such as maintenance mode or a Ceph flag. */
 

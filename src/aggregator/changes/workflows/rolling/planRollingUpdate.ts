@@ -13,6 +13,7 @@ import { hasPrivilege } from '../../../../pve/permissions.ts';
 import { preflightMessages } from '../../checks/feasibility/preflightMessages.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import { readHaOptions } from '../../facts/cluster/haOptions.ts';
+import { canSwitchMaintenance } from '../../facts/cluster/maintenanceApi.ts';
 import { operationStepMessages } from '../operations/operationStepMessages.ts';
 import {
   isNooutSet,
@@ -26,7 +27,7 @@ import { criticalAlarms, healthWaitReasons, readRunOutageInputs } from './gates.
 import { type LiveState, type RollingCluster, readLiveState } from './liveState.ts';
 import { type NodePlan, planNode } from './planNode.ts';
 import { gateMessages, previewMessages as messages } from './rollingMessages.ts';
-import { hasStep, makeNooutManual, type RollingPlan } from './rollingState.ts';
+import { hasStep, makeNooutManual, markMaintenanceSteps, type RollingPlan } from './rollingState.ts';
 import { isUpToDate } from './updateChecks.ts';
 
 /**
@@ -113,6 +114,8 @@ export async function planRollingUpdate(
     accepted: [...acceptedKeys, ...nodePlans.flatMap(({ accepted }) => accepted)],
     nodes: nodePlans.map(({ state }) => state),
   };
+  const needsShell = !(await canSwitchMaintenance(liveState.probe));
+  for (const node of plan.nodes) markMaintenanceSteps(node, needsShell);
   const warnings = [
     ...alarms.map(({ subject, summary }) => messages.existingAlarm.ranked({ subject, summary })),
     ...checks.map(({ check, needsOwnDecision }) =>
@@ -127,7 +130,7 @@ export async function planRollingUpdate(
     ...distinct(unchecked).map(toRankedMessage),
     ...maintenanceWarnings.flatMap(([reason, format]) => {
       const nodes = nodePlans.flatMap(({ maintenance, state }) => (maintenance === reason ? state.name : []));
-      return nodes.length === 0 ? [] : format.ranked({ nodes: nodes.join(', ') });
+      return needsShell && nodes.length > 0 ? format.ranked({ nodes: nodes.join(', ') }) : [];
     }),
   ];
   const blockers = [

@@ -203,6 +203,8 @@ export const rollingMessages = defineMessages('rolling', {
   maintenanceRefused: 'The maintenance mode of {node} cannot be changed yet. {reason}',
   enableMaintenance: 'Enable HA maintenance mode for {node}.',
   disableMaintenance: 'Disable HA maintenance mode for {node}.',
+  enablingMaintenance: 'Enabling HA maintenance mode for {node}, and waiting while HA moves its guests.',
+  disablingMaintenance: 'Disabling HA maintenance mode for {node}.',
   setNoout: 'Set the Ceph flag "noout".',
   clearNoout: 'Clear the Ceph flag "noout".',
   rebootManually: 'Check that {node} is not already shutting down, then reboot it.',

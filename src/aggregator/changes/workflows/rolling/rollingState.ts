@@ -48,7 +48,7 @@ export interface NodeState {
   guests: GuestState[];
   /** In the order of their shutdowns. Only set with `stop_users`. */
   users?: UserState[];
-  /** Whether the user has been asked to enable maintenance mode, and has not disabled it since. */
+  /** Whether the run has enabled maintenance mode or asked a user to, and has not seen it disabled since. */
   isMaintenanceRequested: boolean;
   /** The reboot request, which is stored before it is sent. */
   reboot: {
@@ -101,7 +101,7 @@ export interface RollingRunState extends RollingPlan {
   /** Each operation is a run of its own. Its ID is this prefix and the number of operations before it. */
   readonly operationPrefix: string;
   operationCount: number;
-  /** The operation in progress, which is stored before it is started. `vmid` is `null` for a reboot. */
+  /** The operation in progress, which is stored before it is started. `vmid` is `null` if it acts on the node. */
   operation: { readonly node: string; readonly vmid: number | null } | null;
   /** The number of consecutive operations that were not sent for a temporary reason. */
   retries: number;
@@ -164,6 +164,20 @@ export function makeNooutManual({ nodes, noout }: Pick<RollingRunState, 'nodes' 
   const needless = remaining.slice(noout === 'set' ? 0 : 1, -1);
   for (const step of remaining) step.isManual = true;
   for (const node of nodes) node.steps = node.steps.filter((step) => !needless.includes(step));
+}
+
+/** Records whether a user has to perform a node's remaining steps that switch maintenance mode. */
+export function markMaintenanceSteps({ steps }: NodeState, isManual: boolean): void {
+  for (const step of steps)
+    if (step.kind.endsWith('_maintenance') && step.state !== 'done') step.isManual = isManual;
+}
+
+/** Returns the node whose reboot is the operation in progress, if there is one. */
+export function rebootingNode({ operation, nodes }: RollingRunState): NodeState | undefined {
+  return nodes.find(
+    ({ name, reboot }) =>
+      name === operation?.node && operation.vmid === null && reboot?.status === 'requested',
+  );
 }
 
 /** Returns the step that sets `noout` for a node's reboot, which may belong to an earlier node. */

@@ -12,7 +12,7 @@ import { settleOperation } from './childOperation.ts';
 import { findLeftovers } from './leftovers.ts';
 import { hasRebooted, type RollingCluster, readLiveState } from './liveState.ts';
 import { rollingMessages } from './rollingMessages.ts';
-import { currentStep, parseRunState, type RollingRunState } from './rollingState.ts';
+import { currentStep, parseRunState, type RollingRunState, rebootingNode } from './rollingState.ts';
 import type { RunContext } from './stepContext.ts';
 
 /** Executes the steps of one rolling update while this process holds its lease. */
@@ -163,10 +163,9 @@ export class RollingWorker {
  * must not start before the outage is visible.
  */
 async function hasNoPendingWork(state: RollingRunState, cluster: RollingCluster | null): Promise<boolean> {
-  const { operation } = state;
-  if (operation === null) return true;
-  const node = state.nodes.find(({ name }) => name === operation.node);
-  if (operation.vmid !== null || cluster === null || node === undefined) return false;
+  if (state.operation === null) return true;
+  const node = rebootingNode(state);
+  if (cluster === null || node === undefined) return false;
   if ((await hasRebooted(cluster, node)) === true) return true;
   const live = await orNull(readLiveState(cluster.api));
   return live?.facts.nodes.some(({ name, online }) => name === node.name && online === false) === true;

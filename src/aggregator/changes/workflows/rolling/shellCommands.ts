@@ -3,11 +3,6 @@
 export const upgradeCommand = 'apt update && apt dist-upgrade';
 export const rebootCommand = 'systemctl reboot';
 
-export function maintenanceCommand(action: 'enable' | 'disable', node: string): string {
-  // The name comes from the cluster, and is sanitized to prevent command injection.
-  return `ha-manager crm-command node-maintenance ${action} ${node.replace(/[^\w.-]/g, '_')}`;
-}
-
 export function nooutCommand(action: 'set' | 'unset'): string {
   return `ceph osd ${action} noout`;
 }

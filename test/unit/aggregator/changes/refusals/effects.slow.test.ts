@@ -247,6 +247,26 @@ const table: Record<Exclude<Effect['kind'], 'interruptGuest'>, readonly Row[]> =
       paths: [byOperation('wake_node', { node: target.target }), byMaintenance(target.target, 'disable')],
     },
   ],
+  switchMaintenance: [
+    {
+      ...onlyCopy,
+      site: { ...onlyCopy.site, release: '9.3' },
+      stage: [addToHa(101, 'started'), wait(minuteMs)],
+      paths: [byOperation('enter_maintenance', { node: 'sim-n02' })],
+    },
+    {
+      ...onlyCopy,
+      site: { ...onlyCopy.site, release: '9.3' },
+      stage: [
+        disableJob,
+        addToHa(101, 'started'),
+        enterMaintenance(2),
+        wait(minuteMs),
+        prefer(target.target),
+      ],
+      paths: [byOperation('leave_maintenance', { node: target.target })],
+    },
+  ],
   removeSnapshot: [
     {
       site: oneVm,

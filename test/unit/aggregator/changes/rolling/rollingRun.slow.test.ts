@@ -3,6 +3,7 @@ import {
   gateMessages,
   rollingMessages,
 } from '../../../../../src/aggregator/changes/workflows/rolling/rollingMessages.ts';
+import { parseRunState } from '../../../../../src/aggregator/changes/workflows/rolling/rollingState.ts';
 import type { RollingUpdate } from '../../../../../src/contract/rolling/rollingUpdate.ts';
 import { installUpdates } from '../../../../../src/simulator/world/packages.ts';
 import { putGuest } from '../../../../support/putGuest.ts';
@@ -87,6 +88,36 @@ describe('a rolling update', () => {
     const run = await rig.finish();
     assert.deepEqual([outcomeOf(run), rig.placementOf(100), rig.writes.length], [cleanSuccess, 'n2', 1]);
     assert.equal(run.nodes[0]?.guests[0]?.target, preview.nodes[0]?.guests[0]?.target);
+  });
+
+  it('switches maintenance mode itself where that has an API', async () => {
+    const rig = await RollingRig.start({ ...homeOnN2('conditional'), release: '9.3' });
+    const preview = await rig.begin({ nodes: ['n2'] });
+    assert.deepEqual([preview.warnings, preview.nodes[0]?.steps.filter((step) => step.is_manual)], [[], []]);
+    const run = await rig.until(({ state }) => state !== 'running' && state !== 'waiting');
+    assert.deepEqual(
+      [outcomeOf(run), rig.placementOf(100), wasStopped(rig, 100)],
+      [cleanSuccess, 'n2', false],
+    );
+    assert.deepEqual(
+      rig.writes.map(({ params }) => params['maintenance-mode'] ?? params.command),
+      ['enable', 'reboot', 'disable'],
+    );
+  });
+
+  it('keeps the record of its reboot after it has failed to end maintenance mode', async () => {
+    const rig = await RollingRig.start({ ...homeOnN2('conditional'), release: '9.3' });
+    await rig.begin({ nodes: ['n2'] });
+    await rig.until(() => rig.reboots.length === 1);
+    rig.cluster.live.workers.faults.add({ kind: 'refuse', times: 1 });
+    const paused = await rig.until(isPaused);
+    assert.equal(paused.reason?.code, rollingMessages.operationFailed.code);
+    assert.equal(
+      parseRunState((await rig.store.rolling.find('weekly')) ?? assert.fail()).nodes[0]?.reboot?.status,
+      'done',
+    );
+    await rig.control({ action: 'resume' });
+    assert.deepEqual([outcomeOf(await rig.finish()), rig.reboots], [cleanSuccess, ['n2']]);
   });
 
   it('asks users for a command only while no executor is alive', async () => {

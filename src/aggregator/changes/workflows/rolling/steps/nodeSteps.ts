@@ -1,9 +1,15 @@
 import type { Message } from '../../../../../base/messageCatalog.ts';
 import type { NodeUpdates } from '../../../../../contract/model/updateStatus.ts';
+import {
+  type MaintenanceAction,
+  maintenanceCommand,
+  maintenanceOperations,
+} from '../../../../../contract/operate/maintenanceMode.ts';
 import { formatGuests, readBootGuests } from '../../../checks/guards/nodes/stoppedGuests.ts';
 import { guardMove, guardReturns } from '../../../checks/guards/replicas/haMoves.ts';
 import type { Refusal } from '../../../checks/guards/rules.ts';
 import { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
+import { canSwitchMaintenance } from '../../../facts/cluster/maintenanceApi.ts';
 import { isBootStartPending, readRunningTasks, readUptime } from '../../../facts/cluster/nodeActivity.ts';
 import type { ClusterApi } from '../../../facts/clusterAccess.ts';
 import { isNooutSet, needsCephRestart, readCephStatus, readOutdatedDaemons } from '../cephGate.ts';
@@ -24,8 +30,14 @@ import {
 import { guestsToStopFirst } from '../maintenanceMode.ts';
 import { bootKey } from '../planGuests.ts';
 import { gateMessages, rollingMessages as messages } from '../rollingMessages.ts';
-import { guestParams, makeNooutManual, nooutStepFor, scheduleSteps } from '../rollingState.ts';
-import { maintenanceCommand, rebootCommand, upgradeCommand } from '../shellCommands.ts';
+import {
+  guestParams,
+  makeNooutManual,
+  markMaintenanceSteps,
+  nooutStepFor,
+  scheduleSteps,
+} from '../rollingState.ts';
+import { rebootCommand, upgradeCommand } from '../shellCommands.ts';
 import { readGateInput, type Step, type StepContext, type StepResult } from '../stepContext.ts';
 import { explainStaleLists, runsIntendedKernel } from '../updateChecks.ts';
 import { pauseIfPersistent, type WaitReason, waitFor } from '../waitReason.ts';
@@ -36,7 +48,12 @@ import { lacksMaintenanceMode, recordDepartures, shutDownNext } from './guestSte
 /** A reboot that has not completed after this time pauses the run. */
 const rebootOverdueMs = 15 * 60_000;
 
-/** Waits until a user has enabled maintenance mode and HA has moved its guests. */
+const maintenanceTexts = {
+  enable: { instruction: messages.enableMaintenance, progress: messages.enablingMaintenance },
+  disable: { instruction: messages.disableMaintenance, progress: messages.disablingMaintenance },
+};
+
+/** Enables maintenance mode, and waits until HA has moved its guests. */
 export const enterMaintenance: Step = async (context) => {
   const { cluster, node } = context;
   const input = await readGateInput(context);
@@ -61,23 +78,50 @@ export const enterMaintenance: Step = async (context) => {
       (await guardMove(input.liveState.probe, vmid, target));
     if (refusal) return waitForSafeMoves(node.name, refusal);
   }
-  node.isMaintenanceRequested = true;
-  const instruction = messages.enableMaintenance.message({ node: node.name });
-  return { kind: 'manual', manual: { command: maintenanceCommand('enable', node.name), instruction } };
+  return switchMaintenance(context, input.liveState, 'enable');
 };
+
+/** Uses the API, or else asks a user. An update can bring the API, so the preview's choice is made again. */
+async function switchMaintenance(
+  context: StepContext,
+  { probe }: LiveState,
+  action: MaintenanceAction,
+): Promise<StepResult> {
+  const { node } = context;
+  const params = { node: node.name };
+  const texts = maintenanceTexts[action];
+  const recordRequest = (): void => {
+    node.isMaintenanceRequested = true;
+  };
+  const isManual = !(await canSwitchMaintenance(probe));
+  markMaintenanceSteps(node, isManual);
+  if (!isManual) {
+    const operation = { operation: maintenanceOperations[action], ...params, options: {} };
+    return startOperation(context, operation, texts.progress.message(params), recordRequest);
+  }
+  recordRequest();
+  const command = maintenanceCommand(action, node.name);
+  return { kind: 'manual', manual: { command, instruction: texts.instruction.message(params) } };
+}
 
 function waitForSafeMoves(node: string, { message: reason }: Refusal): WaitReason {
   return pauseIfPersistent(messages.maintenanceRefused.message({ node, reason }));
 }
 
-/** Waits until a user has disabled maintenance mode. */
-export const leaveMaintenance: Step = async ({ cluster, node }) => {
+/** Disables maintenance mode. */
+export const leaveMaintenance: Step = async (context) => {
+  const { cluster, node, step } = context;
   const liveState = await readLiveState(cluster.api);
   if (isInMaintenance(liveState, node.name)) {
     const refusal = await guardReturns(liveState.probe, node.name);
     if (refusal !== null) return waitForSafeMoves(node.name, refusal);
-    const instruction = messages.disableMaintenance.message({ node: node.name });
-    return { kind: 'manual', manual: { command: maintenanceCommand('disable', node.name), instruction } };
+    // If only the LRM still reports the mode, the operation has nothing to do.
+    const hasLeft = liveState.facts.nodes.some(
+      ({ name, maintenance }) => name === node.name && maintenance === false,
+    );
+    return hasLeft && !step.isManual
+      ? waitFor(messages.disablingMaintenance.message({ node: node.name }))
+      : switchMaintenance(context, liveState, 'disable');
   }
   node.isMaintenanceRequested = false;
   return { kind: 'done' };
