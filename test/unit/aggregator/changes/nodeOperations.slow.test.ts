@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { minuteMs } from '../../../../src/base/units.ts';
 import { operate as runSteps } from '../../../support/alarmLifecycle/operate.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
-import { wait } from '../../../support/alarmLifecycle/steps.ts';
+import { powerOff, wait } from '../../../support/alarmLifecycle/steps.ts';
 import { withSite } from '../../../support/refusals/describeRefusals.ts';
 
 const enter = [{ verb: 'enter_maintenance', node: 'sim-n01', options: {} }];
@@ -32,4 +32,25 @@ describe('entering maintenance mode', () => {
       await perform(running, wait(minuteMs));
       assert.equal((await runSteps(running, enter)).results[0]?.reason, 'ha_disarmed');
     }));
+});
+
+describe('waking a node', () => {
+  for (const [title, ignoredCount] of [
+    ['repeats the packet until the node responds', 2],
+    ['succeeds if the first packet arrives', 0],
+  ] as const)
+    it(title, () =>
+      withSite({ site: { guests: 1 }, stage: [powerOff(2), wait(minuteMs)] }, async (site) => {
+        const node = Object.assign(site.node(2), { wakeOnLanMac: '02:00:00:00:00:03' });
+        const { behavior } = site.live;
+        const setNodePower = behavior.setNodePower.bind(behavior);
+        let packetCount = 0;
+        behavior.setNodePower = (...args) => {
+          packetCount += 1;
+          if (packetCount > ignoredCount) setNodePower(...args);
+        };
+        const { results } = await runSteps(site, [{ verb: 'wake_node', node: node.name }]);
+        assert.deepEqual([results[0]?.outcome, node.power], ['done', 'on']);
+      }),
+    );
 });

@@ -208,6 +208,8 @@ export interface Operation<Target extends Subject, Options> {
   readonly isVerifiedByTask?: boolean;
   /** Whether a second, identical call has no further effect. Such a step is sent again if a restart left no trace of it. */
   readonly isIdempotent?: boolean;
+  /** For a call that can get lost on its way to the subject: the interval at which it is checked and sent again. */
+  readonly repeatAfterMs?: number;
   /**
    * Names a list in Proxmox that has no digest, and that the call replaces in part. Such steps run one at a time in each
    * cluster, across all aggregators on the store. Their call is built again at the last moment.

@@ -40,6 +40,8 @@ export interface OperationJobOptions<Target extends Subject, Options> {
   readonly context: TaskContext;
   /** Whether the job verifies a call that was interrupted when the aggregator stopped. */
   readonly isRecovery: boolean;
+  /** Checks and sends the call again. Absent after a restart. */
+  readonly repeat?: () => Promise<void>;
 }
 
 /** How long HA may report that it is working while none of its tasks is running. */
@@ -68,6 +70,7 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
   #firstCompletedSubject: Target | null = null;
   #lastTaskSeenMs: number | null = null;
   #wasOverruled = false;
+  #repeatedAtMs = 0;
 
   constructor(jobOptions: OperationJobOptions<Target, Options>) {
     this.#options = jobOptions;
@@ -152,7 +155,10 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       }
       const progress = (await operation.progress?.(current, api)) ?? null;
       if (progress !== null && (await this.#isProgressing(current, progress))) return 'progressing';
-      if (!waitState.hasTimedOut) return 'pending';
+      if (!waitState.hasTimedOut) {
+        await this.#repeatIfDue(waitState);
+        return 'pending';
+      }
     }
     if (call.state === 'failed' && !waitState.hasTimedOut && (await this.#isOverruled(current, sent))) {
       this.#wasOverruled = true;
@@ -174,6 +180,13 @@ export class OperationJob<Target extends Subject, Options> implements TaskJob<Ch
       ...cause,
       operationStepMessages.resultUnreadable({ subject: this.#label, error: reason }),
     );
+  }
+
+  async #repeatIfDue({ elapsedMs }: WaitState): Promise<void> {
+    const { operation, repeat } = this.#options;
+    if (elapsedMs - this.#repeatedAtMs < (operation.repeatAfterMs ?? Number.POSITIVE_INFINITY)) return;
+    this.#repeatedAtMs = elapsedMs;
+    await repeat?.();
   }
 
   #mayStillSucceed(call: CallResult, isRecorded: boolean | null): boolean {

@@ -222,18 +222,15 @@ function withSentDetails(result: ChangeResult, { remark, unchecked = [] }: SentR
 }
 
 async function send(
-  {
-    operation,
-    options,
-    stepId,
-    unchecked,
-  }: ParsedStep & { readonly stepId: string; readonly unchecked: readonly string[] },
+  step: ParsedStep & { readonly stepId: string; readonly unchecked: readonly string[] },
   subject: Subject,
   decision: OutageDecision | undefined,
-  { actor, clock, taskRunner, vmids, listLease }: StepOptions,
+  stepOptions: StepOptions,
   context: TaskContext,
   saveRecord: (record: SentRecord) => Promise<void>,
 ): Promise<ChangeResult> {
+  const { operation, options, stepId, unchecked } = step;
+  const { actor, clock, taskRunner, vmids, listLease } = stepOptions;
   const { cluster } = context;
   let record: SentRecord = {
     ...initialRecord(decision),
@@ -274,6 +271,11 @@ async function send(
       context,
       record: () => record,
       isRecovery: false,
+      async repeat() {
+        if ((await stepOptions.isCancelled()) || !('subject' in (await checkStep(step, stepOptions)))) return;
+        await stepOptions.assertOwnership();
+        await sendOperationCall(cluster, call);
+      },
     });
     const sendIfCurrent = async (): Promise<unknown> => {
       if (decision?.isOutdated() === true) throw new OutdatedCheckError();

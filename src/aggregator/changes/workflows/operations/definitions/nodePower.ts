@@ -92,6 +92,8 @@ export const wakeNode: Operation<NodeSubject, OperationOptions<'wake_node'>> = {
   successMessage: () => operationStepMessages.nodePoweredOn(),
   taskTypes: [],
   timeoutMs,
+  // A node leaves its cluster before its power is off, and ignores the packet until then.
+  repeatAfterMs: 20_000,
   isInDesiredState: ({ isOnline }) => isOnline === true,
   blocker: () => null,
   call: (node) => call(node, 'wakeonlan'),
