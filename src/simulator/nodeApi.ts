@@ -19,6 +19,7 @@ import { hasManagerVersion } from './world/packages.ts';
 import type { LiveCluster } from './world/world.ts';
 import { runWrite } from './writes/runWrite.ts';
 import { uploadRoute } from './writes/upload.ts';
+import type { WriteRoute } from './writes/writeContext.ts';
 import { matchWrite } from './writes/writeRoutes.ts';
 
 /** Handles the API calls to one simulated node, as pvedaemon does. */
@@ -130,6 +131,7 @@ export class NodeApi {
     const compute = (): RouteReply =>
       route.handle({
         view,
+        receiver: this.node,
         parameters,
         query,
         random: this.#services.cluster.random,
@@ -179,8 +181,8 @@ export class NodeApi {
     return runWrite({ match, view, live: cluster, identity, rawParams: provided, file: upload?.file });
   }
 
-  #hasRoute({ sinceVersion }: { readonly sinceVersion?: string }, node = this.node): boolean {
-    return sinceVersion === undefined || hasManagerVersion(node.packages, sinceVersion);
+  #hasRoute({ sinceVersion }: WriteRoute): boolean {
+    return sinceVersion === undefined || hasManagerVersion(this.node.packages, sinceVersion);
   }
 
   #view(): ClusterView {

@@ -41,7 +41,7 @@ const nodeUpdatesSchema = lazyObject(() => ({
   pendingScope: openEnum(['all', 'main']),
   /** The pending updates, as of the node's last refresh of its package lists. */
   pending: lenientRows(pendingUpdateSchema),
-  /** Why the scope is not `all`. The code is `forbidden` if the token lacks Sys.Modify on the node. */
+  /** Why the scope is not `all`. The code is `forbidden` if the token lacks the privilege, which is Sys.Modify before pve-manager 9.2.31. */
   pendingError: optionalError,
   /** The main packages whose installation is in progress or was interrupted. */
   incompletePackages: lenientRows(z.string()),

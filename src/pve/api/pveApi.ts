@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { pveAptTransaction } from '../aptHistory.ts';
 import {
   parseCephDaemons,
   parseCephFilesystems,
@@ -122,6 +123,8 @@ export const pveApi = {
   services: defineListReader('/nodes/{node}/services', pveServiceRow),
   packages: defineListReader('/nodes/{node}/apt/versions', pvePackageRow),
   updates: defineListReader('/nodes/{node}/apt/update', pvePackageRow),
+  /** Newest first, and without a default limit. Since pve-manager 9.2.31. */
+  aptHistory: defineListReader('/nodes/{node}/apt/history', pveAptTransaction, ['limit']),
   /** Has no size limit without `lastentries`, which works with the exclusive `until`, but not with `since`. */
   journal: defineListReader('/nodes/{node}/journal', z.string(), ['until', 'lastentries', 'priority']),
   machines: defineListReader('/nodes/{node}/capabilities/qemu/machines', pveMachine),

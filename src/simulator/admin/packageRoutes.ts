@@ -14,11 +14,11 @@ const packageChangeSchema = z.strictObject({
 /** The admin routes that offer and install updates on a node, pin its kernel, or set its QEMU version. */
 export const packageAdminRoutes: readonly AdminRoute[] = [
   post('/clusters/{name}/nodes/{node}/packages', packageChangeSchema, (services, segments, { action }) =>
-    runCommand(services, segments, () => {
+    runCommand(services, segments, (_behavior, nowMs) => {
       const { name = '', node = '' } = segments;
       const packages = services.world.clusters.get(name)?.world.nodes.get(node)?.packages;
       if (packages === undefined) throw new WorldCommandError(`'${name}' has no node '${node}'.`);
-      if (action === 'install') installUpdates(packages);
+      if (action === 'install') installUpdates(packages, nowMs);
       else if (action === 'pin' || action === 'unpin')
         packages.pinnedKernel = action === 'pin' ? packages.runningKernel : null;
       else publishUpdates(packages, { withKernel: action === 'offerKernel' });

@@ -14,7 +14,7 @@ export function nodeShellCommands(
   const upgrade = (): string => {
     const kernel = pendingKernel(packages);
     const updates = pendingUpdates(packages);
-    installUpdates(packages);
+    installUpdates(packages, now());
     return [
       `${updates.length} upgraded, ${kernel === null ? 0 : 1} newly installed, 0 to remove and 0 not upgraded.`,
       ...updates.map(([name, { candidate }]) => `Setting up ${name} (${candidate}) ...`),

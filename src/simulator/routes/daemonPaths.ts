@@ -2,6 +2,7 @@
 const daemonPaths = new Set([
   '/cluster/config/qdevice',
   '/cluster/status',
+  '/nodes/{node}/apt/history',
   '/nodes/{node}/certificates/info',
   '/nodes/{node}/journal',
   '/nodes/{node}/lxc',

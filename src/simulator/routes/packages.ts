@@ -1,7 +1,15 @@
-import { managerVersion, pendingKernel, pendingUpdates, type SimPackage } from '../world/packages.ts';
-import { get, nodeFromPath, type Route, reply } from './route.ts';
+import { PveError } from '../pveError.ts';
+import {
+  hasManagerVersion,
+  managerVersion,
+  pendingKernel,
+  pendingUpdates,
+  type SimPackage,
+} from '../world/packages.ts';
+import { requirePrivileges } from '../writes/writeContext.ts';
+import { get, integerParameter, nodeFromPath, type Route, type RouteContext, reply } from './route.ts';
 
-/** Routes that list a node's main packages (a subset of `pveversion -v`) and its pending updates. */
+/** Routes that list a node's main packages (a subset of `pveversion -v`), and its past and pending updates. */
 export const packageRoutes: readonly Route[] = [
   get('/nodes/{node}/apt/versions', ['/nodes/{node}', 'Sys.Audit'], (context) => {
     const { packages } = nodeFromPath(context);
@@ -19,7 +27,32 @@ export const packageRoutes: readonly Route[] = [
       })),
     );
   }),
-  get('/nodes/{node}/apt/update', ['/nodes/{node}', 'Sys.Modify'], (context) => {
+  get('/nodes/{node}/apt/history', ['/nodes/{node}', 'Sys.Audit'], (context) => {
+    const { name, packages } = nodeFromPath(context);
+    if (!hasAuditableApt(context))
+      throw new PveError(501, `Method 'GET /nodes/${name}/apt/history' not implemented`);
+    const limit = integerParameter(context.query, 'limit', packages.history.length);
+    return reply(
+      packages.history
+        .toReversed()
+        .slice(0, limit)
+        .map(({ atMs, upgrades }) => ({
+          'start-time': Math.floor(atMs / 1000),
+          'end-time': Math.floor(atMs / 1000),
+          'command-line': 'apt dist-upgrade',
+          packages: upgrades.map(({ name, from, to }) => ({
+            action: 'upgrade',
+            package: name,
+            arch: 'amd64',
+            'old-version': from,
+            'new-version': to,
+          })),
+        })),
+    );
+  }),
+  get('/nodes/{node}/apt/update', null, (context) => {
+    const privileges = hasAuditableApt(context) ? ['Sys.Audit', 'Sys.Modify'] : ['Sys.Modify'];
+    requirePrivileges(context, { path: '/nodes/{node}', privileges, any: true });
     const { packages } = nodeFromPath(context);
     const kernel = pendingKernel(packages);
     return reply(
@@ -34,6 +67,12 @@ export const packageRoutes: readonly Route[] = [
     );
   }),
 ];
+
+/** The node that receives a call checks its route and privileges before it forwards the call, so both nodes count. */
+function hasAuditableApt(context: RouteContext): boolean {
+  const target = nodeFromPath(context);
+  return [context.receiver ?? target, target].every(({ packages }) => hasManagerVersion(packages, '9.2.31'));
+}
 
 function kernelImage(kernel: string): [name: string, entry: SimPackage] {
   const version = kernel.replace('-pve', '');

@@ -47,6 +47,7 @@ const byTemplate: Readonly<Record<string, Rules>> = {
       'include_sdn',
     ),
   },
+  '/nodes/{node}/apt/history': { limit: integer(1) },
   '/nodes/{node}/disks/list': { 'include-partitions': flag, skipsmart: flag },
   '/nodes/{node}/disks/smart': { disk: { ...text(), required: true } },
   '/nodes/{node}/journal': {

@@ -9,6 +9,8 @@ import type { Random } from '../world/random.ts';
 /** The context that a route handler receives. */
 export interface RouteContext {
   readonly view: ClusterView;
+  /** For a read: the node that has received it, which may have forwarded it to the node of `view`. */
+  readonly receiver?: SimNode;
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   /** Shuffles lists whose order Proxmox does not define. */

@@ -21,6 +21,11 @@ export interface SimPackages {
   readonly ceph: { candidate: string; installed: string; running: string };
   /** The kernel that the node boots instead of the newest one. */
   pinnedKernel: string | null;
+  /** The runs of APT, oldest first. */
+  readonly history: {
+    readonly atMs: number;
+    readonly upgrades: readonly { readonly name: string; readonly from: string; readonly to: string }[];
+  }[];
 }
 
 /**
@@ -48,6 +53,7 @@ export function buildPackages(release: Release, state: UpdateState): SimPackages
     kernels: [release.kernel],
     runningKernel: release.kernel,
     pinnedKernel: null,
+    history: [],
     ceph: { candidate: cephVersion, installed: cephVersion, running: cephVersion },
   };
   if (state !== 'current') publishUpdates(packages, { withKernel: state !== 'minor' });
@@ -76,8 +82,14 @@ export function pendingKernel({ byName, kernels, runningKernel }: SimPackages): 
   return candidate === undefined || kernels.includes(`${candidate}-pve`) ? null : `${candidate}-pve`;
 }
 
-/** Installs all pending updates, as `apt dist-upgrade` does. */
-export function installUpdates(packages: SimPackages): void {
+/** Installs all pending updates, as `apt dist-upgrade` does. Without a time, the run is older than APT's history. */
+export function installUpdates(packages: SimPackages, atMs?: number): void {
+  const upgrades = pendingUpdates(packages).map(([name, { installed, candidate }]) => ({
+    name,
+    from: installed,
+    to: candidate,
+  }));
+  if (atMs !== undefined && upgrades.length > 0) packages.history.push({ atMs, upgrades });
   const kernel = pendingKernel(packages);
   if (kernel !== null) packages.kernels.push(kernel);
   for (const entry of packages.byName.values()) entry.installed = entry.candidate;

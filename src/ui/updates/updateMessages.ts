@@ -33,7 +33,7 @@ export const updateMessages = defineMessages('updates', {
   atLeast: 'At least {count} {count:update|updates}',
   notVisible: 'Not checked',
   needsSysModify:
-    "Only Proxmox's main packages were checked. To list all updates, the API token needs Sys.Modify on the node.",
+    "Only Proxmox's main packages were checked. To list all updates, the API token needs Sys.Audit on the node, or Sys.Modify before Proxmox VE 9.2.31.",
   listFailed: "Only Proxmox's main packages were checked because the full list could not be read: {reason}.",
   upToDate: 'Up to date',
   upToDateExplanation: "No updates were available as of the node's last package list refresh.",

@@ -53,7 +53,7 @@ describe('GET /fleet/updates', () => {
     assert.equal(await kernels?.get('ours', node.name), null);
   });
 
-  it('covers only the main packages if the token lacks Sys.Modify', async () => {
+  it('covers only the main packages of an older version if the token lacks Sys.Modify', async () => {
     const { admin, clusters } = service.simulator;
     const [id, secret] = clusters.find(({ name }) => name === 'zebra')?.token.split('=') ?? [];
     const permissions = [{ path: '/', privileges: ['Sys.Audit', 'VM.Audit'] }];
@@ -71,6 +71,10 @@ describe('GET /fleet/updates', () => {
       status.pending.map(({ name }) => name),
       ['pve-firmware', 'pve-qemu-kvm'],
     );
+
+    for (const { packages } of service.simulator.world.cluster('zebra').world.nodes.values())
+      Object.assign(packages.byName.get('pve-manager') ?? {}, { installed: '9.3.1', candidate: '9.3.1' });
+    assert.equal((await read('zebra')).nodes[0]?.pendingScope, 'all');
   });
 
   it('rejects unknown clusters and invalid queries', async () => {

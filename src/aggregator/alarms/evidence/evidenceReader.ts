@@ -160,7 +160,7 @@ export class EvidenceReader {
       atMs > sinceMs && (afterMs ?? atMs) <= failedAtMs;
     const changes = [
       ...own.changes.filter(({ atMs, afterMs }) => (afterMs ?? atMs) + offsetMs <= firstFailedMs + 999),
-      ...(await this.#sources.versions.changesOf(this.#cluster, node)).filter(isBefore),
+      ...(await this.#sources.versions.changesOf(this.#cluster, node, offsetMs)).filter(isBefore),
     ];
     return {
       ...evidence,

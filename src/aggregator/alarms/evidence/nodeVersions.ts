@@ -5,10 +5,15 @@ import { plainText } from '../../../base/text.ts';
 import type { RecentChange } from '../../../contract/model/alarms/alarmEvidence.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
+import type { PveAptTransaction } from '../../../pve/aptHistory.ts';
 import type { FleetCollector } from '../../collect/collector.ts';
 import type { AlarmStore } from '../../store/records/alarmStore.ts';
+import { aptChanges } from './aptChanges.ts';
 
-/** Records when the kernel and the Proxmox packages of each node change. Proxmox reports only the current versions. */
+/**
+ * Finds out when the kernel and the packages of each node have changed. It compares the versions over time, because APT's
+ * history omits the running kernel and what `dpkg` installs directly, and older nodes do not report it.
+ */
 
 export interface NodeVersionsOptions {
   readonly collector: Pick<FleetCollector, 'readers' | 'records' | 'apiClient'>;
@@ -45,6 +50,7 @@ const nodesPerPause = 3;
 const sharedMs = 20_000;
 const timeoutMs = 20_000;
 const maxChanges = 200;
+const maxTransactions = 20;
 
 export class NodeVersions {
   readonly #options: NodeVersionsOptions;
@@ -53,6 +59,7 @@ export class NodeVersions {
     string,
     { readonly atMs: number; dueMs: number; readonly saved: Promise<Saved | null> }
   >();
+  readonly #histories = new Map<string, Promise<readonly PveAptTransaction[]>>();
   #nextMs: number | null = null;
 
   constructor(options: NodeVersionsOptions) {
@@ -77,12 +84,37 @@ export class NodeVersions {
     }
   }
 
-  /** Reads a node now, and returns its recorded changes, newest first. Never rejects. */
-  async changesOf(cluster: string, node: string): Promise<RecentChange[]> {
+  /**
+   * Reads a node now, and returns its changes, newest first. Never rejects.
+   *
+   * @param offsetMs how far the node's clock is ahead.
+   */
+  async changesOf(cluster: string, node: string, offsetMs: number): Promise<RecentChange[]> {
     const last = this.#reads.get(`${cluster}/${node}`);
     const isRecent = last !== undefined && this.#options.clock.monotonicMs() - last.atMs < sharedMs;
-    const saved = await (isRecent ? last.saved : this.#read(cluster, node));
-    return saved?.changes.map((change) => ({ ...change, user: null })) ?? [];
+    const [saved, transactions] = await Promise.all([
+      isRecent ? last.saved : this.#read(cluster, node),
+      this.#readHistory(cluster, node),
+    ]);
+    const logged = aptChanges(transactions, new Set(Object.keys(saved?.packages ?? {})), offsetMs);
+    const observed = (saved?.changes ?? [])
+      .filter(({ name, after }) => !logged.some((change) => change.name === name && change.after === after))
+      .map((change) => ({ ...change, user: null }));
+    return [...observed, ...logged].sort((a, b) => b.atMs - a.atMs);
+  }
+
+  /** Concurrent callers share a request. Returns nothing if the history cannot be read. */
+  #readHistory(cluster: string, node: string): Promise<readonly PveAptTransaction[]> {
+    const key = `${cluster}/${node}`;
+    const api = this.#options.collector.apiClient(cluster);
+    if (api === null) return Promise.resolve([]);
+    const history =
+      this.#histories.get(key) ??
+      orNull(pveApi.aptHistory.read(api, { node, limit: maxTransactions }, timeoutMs))
+        .then((listing) => listing?.rows ?? [])
+        .finally(() => this.#histories.delete(key));
+    this.#histories.set(key, history);
+    return history;
   }
 
   #read(cluster: string, node: string): Promise<Saved | null> {

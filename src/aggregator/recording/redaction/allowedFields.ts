@@ -165,6 +165,7 @@ export const allowedFields: Readonly<Record<keyof typeof pveApi, AllowedFields |
   services: { plain: 'name state active-state unit-state' },
   packages,
   updates: packages,
+  aptHistory: null,
   journal: null,
   machines: { version: 'id' },
   cpuTypes: null,

@@ -7,6 +7,7 @@ import { evidenceLines, provenCause } from '../../../../src/domain/alarms/eviden
 import { incidentReport } from '../../../../src/domain/alarms/evidence/incidentReport.ts';
 import { stopGuest } from '../../../../src/simulator/world/guestJobs.ts';
 import { writeJournal } from '../../../../src/simulator/world/journal.ts';
+import { installUpdates, publishUpdates } from '../../../../src/simulator/world/packages.ts';
 import { recordedChannel, Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
 import { minuteMs } from '../../../support/alarmLifecycle/steps.ts';
@@ -221,6 +222,34 @@ describe('the evidence of an alarm', function () {
     const returns = site.sent.filter(({ incident }) => incident.alarm.kind === 'nodeReturned').map(bodyOf);
     assert.equal(returns.filter((body) => expected.test(body)).length, 1, returns.join('\n\n'));
   });
+
+  for (const [title, release, names] of [
+    [
+      "lists an update from APT's history, with the packages of Proxmox first",
+      '9.3',
+      ['pve-firmware', 'pve-qemu-kvm', 'libssl3t64'],
+    ],
+    [
+      'has only the packages that it has compared on a version without that history',
+      '9.2',
+      ['pve-firmware', 'pve-qemu-kvm'],
+    ],
+  ] as const)
+    it(title, async () => {
+      await start({ release });
+      const { packages } = site.node(1);
+      publishUpdates(packages, { withKernel: false });
+      installUpdates(packages, site.clock.now());
+      for (const run of packages.history) Object.assign(run, { upgrades: run.upgrades.toReversed() });
+      await site.run(minuteMs);
+      kill(101);
+      await site.run(minuteMs);
+      const changes = (await current('guestStopped')).evidence?.subjects[0]?.changes ?? [];
+      assert.deepEqual(
+        [changes.map(({ name }) => name).sort(), changes[0]?.name.startsWith('pve-')],
+        [names.toSorted(), true],
+      );
+    });
 
   it('does not explain a later outage with an earlier crash', async () => {
     await start({ ha: 0 });

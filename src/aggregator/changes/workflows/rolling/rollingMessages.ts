@@ -148,7 +148,7 @@ export const previewMessages = defineFindings('rollingPreview', {
   noProxmoxUpdates: informs(
     'Updates',
     'None from Proxmox on {node}',
-    'No Proxmox updates are pending on {node}. It is included because checking its other packages requires Sys.Modify.',
+    'No Proxmox updates are pending on {node}. It is included because checking its other packages requires Sys.Modify before Proxmox VE 9.2.31.',
   ),
   nothingPending: informs(
     'Updates',
@@ -191,7 +191,7 @@ export const rollingMessages = defineMessages('rolling', {
   nooutSetExternally: 'The "noout" flag was not set by this run, so it will not be cleared.',
   updated: 'No updates are pending on {node}.',
   updatedProxmoxOnly:
-    'No Proxmox updates are pending on {node}. Checking other packages requires Sys.Modify.',
+    'No Proxmox updates are pending on {node}. Checking other packages requires Sys.Modify before Proxmox VE 9.2.31.',
   stillPending:
     '{count} {count:update is|updates are} still pending on {node}: {packages}. Run the command again, or skip this step.',
   updateUnverified:
