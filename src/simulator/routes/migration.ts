@@ -12,8 +12,8 @@ type Row = Record<string, unknown>;
 const capabilitiesPath = '/nodes/{node}/capabilities/qemu/migration';
 
 /**
- * `GET …/migrate`: the known blockers for migrating a guest. As in Proxmox, offline nodes and nodes that a rule
- * forbids are listed as allowed, and local disks, images and devices are only reported.
+ * `GET …/migrate`: the known blockers for migrating a guest. As in Proxmox, offline nodes are listed as allowed,
+ * and local disks, images and devices are only reported.
  */
 export const migrationRoutes: readonly Route[] = (['qemu', 'lxc'] as const)
   .map((type) =>
@@ -127,10 +127,8 @@ function commonBlockers(context: RouteContext, guest: SimGuest, node: string): R
 
 function blockingResourceFields({ view }: RouteContext, guest: SimGuest, node: string): Row {
   if (!isManaged(view.store, guest)) return {};
-  const { blocking } = moveEffects(view.store, sidOf(guest), node);
-  return blocking.length === 0
-    ? {}
-    : { 'blocking-ha-resources': blocking.map((sid) => ({ sid, cause: 'resource-affinity' })) };
+  const { blocking } = moveEffects(view.store, view.cluster.release, sidOf(guest), node);
+  return blocking.length === 0 ? {} : { 'blocking-ha-resources': blocking };
 }
 
 function dependentResourceFields({ view }: RouteContext, guest: SimGuest): Row {

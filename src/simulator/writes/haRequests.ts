@@ -37,14 +37,16 @@ export function requestHaMove(context: WriteContext, guest: SimGuest, target: st
       `Requesting HA migration for ${guestTypeLabel(guest.type)} ${guest.vmid} to node ${target}`,
     );
     requireNotInErrorState(context, task, guest, command);
-    const { blocking } = moveEffects(context.view.cluster.store, sid, target);
+    const { store, release } = context.view.cluster;
+    const { blocking } = moveEffects(store, release, sid, target);
     if (blocking.length > 0) {
       task.log.push(
         `cannot migrate resource '${sid}' to node '${target}':`,
         '',
-        ...blocking.map(
-          (other) =>
-            `- resource '${other}' on target node '${target}' in negative affinity with resource '${sid}'`,
+        ...blocking.map(({ sid: other, cause }) =>
+          cause === 'node-affinity'
+            ? `- resource '${sid}' not allowed on target node '${target}'`
+            : `- resource '${other}' on target node '${target}' in negative affinity with resource '${sid}'`,
         ),
       );
       throw new Error(`command 'ha-manager ${command}' failed: exit code 2`);

@@ -65,13 +65,11 @@ function moveResource(context: WriteContext, command: 'migrate' | 'relocate'): R
   requireQuorum(context);
   const { node = '' } = params;
   live.behavior.queueHaMove(command, sid, node);
-  const { blocking, dependent } = moveEffects(view.store, sid, node);
+  const { blocking, dependent } = moveEffects(view.store, view.cluster.release, sid, node);
   return {
     sid,
     'requested-node': node,
-    ...(blocking.length === 0
-      ? {}
-      : { 'blocking-resources': blocking.map((other) => ({ sid: other, cause: 'resource-affinity' })) }),
+    ...(blocking.length === 0 ? {} : { 'blocking-resources': blocking }),
     ...(dependent.length === 0 ? {} : { 'comigrated-resources': dependent }),
   };
 }

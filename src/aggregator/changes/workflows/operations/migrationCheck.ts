@@ -1,5 +1,6 @@
 import { plainText } from '../../../../base/text.ts';
 import { sidLabel } from '../../../../contract/guestName.ts';
+import { checkHaRules } from '../../../../ha/localResources/checkHaRules.ts';
 import { localResourceMessages } from '../../../../ha/localResources/localResourceMessages.ts';
 import {
   finding,
@@ -43,10 +44,11 @@ export async function readMigrationCheck(
  */
 export function reportedBlockers(
   check: MigrationCheck,
-  { mode, target }: PlacementQuery,
+  query: PlacementQuery,
   replacedStorages: readonly string[],
   isUpdatedFirst: boolean,
 ): PlacementFinding[] {
+  const { mode, target } = query;
   const node = target.name;
   const rejection = check.rejections[node];
   // Proxmox's check does not know the target storage.
@@ -56,6 +58,10 @@ export function reportedBlockers(
   const blocking = rejection?.['blocking-ha-resources'] ?? [];
   const separatedSids = blocking.filter(({ cause }) => cause !== 'node-affinity').map(({ sid }) => sid);
   const outdated = isUpdatedFirst ? undefined : rejection?.['guest-identity-unsupported'];
+  // Proxmox gives the same cause for a failback, which maintenance mode lifts, as for a forbidden node.
+  const affinityTopic = checkHaRules(query).some(({ topic }) => topic === 'haFailback')
+    ? 'haFailback'
+    : 'haRule';
   const optionalBlocker = (
     names: readonly string[],
     topic: PlacementFinding['topic'],
@@ -83,7 +89,7 @@ export function reportedBlockers(
       (sids) => localResourceMessages.negativeAffinityConflict({ sids, node }),
     ),
     ...(blocking.length > separatedSids.length
-      ? [finding('blocker', 'haRule', migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
+      ? [finding('blocker', affinityTopic, migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
       : []),
     ...optionalBlocker(outdated ? [outdated['required-version']] : [], 'nodeVersion', (required) =>
       migrationCheckMessages.targetOutdated({ node, required }),

@@ -90,7 +90,12 @@ export async function assessMigration(
         query: { ...query, ha },
         reportedFindings: [
           ...volumes,
-          ...reportedBlockers(check, query, replacedStorages, updatedNodes.includes(query.target.name)),
+          ...reportedBlockers(
+            check,
+            { ...query, ha },
+            replacedStorages,
+            updatedNodes.includes(query.target.name),
+          ),
           ...(await returnFindings(probe, guest.node, query)),
           ...(await targetStartFindings(probe, query, config)),
           ...(partners.get(query.target.name) ?? []),
