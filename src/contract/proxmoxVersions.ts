@@ -1,3 +1,6 @@
+/** The newest release of Proxmox VE that `docs/reference/tested.md` lists. */
+export const newestTestedRelease = '9.3';
+
 /** The versions of pve-manager that behavior depends on. */
 export const firstVersionWith = {
   /** A guest gets an identity at its next configuration write, and can then move only to nodes that keep it. */

@@ -32,6 +32,8 @@ type ReadArguments<P> = object extends P ? [params?: P, timeoutMs?: number] : [p
 export interface Reader<P, T> {
   /** The path with its placeholders, such as `/nodes/{node}/tasks`. */
   readonly template: string;
+  /** The parameters that it may send. */
+  readonly query: readonly string[];
   path(params: P): string;
   /** Returns `null` if the response is malformed. */
   parse(data: unknown): T | null;
@@ -61,6 +63,7 @@ export function defineReader<Template extends string, T, const Query extends str
     typeof parser === 'function' ? parser : (data: unknown) => parser.safeParse(data).data ?? null;
   return {
     template,
+    query,
     parse,
     path: (params) => buildPath(template, query, params),
     async read(source, ...[params = {}, timeoutMs]) {
