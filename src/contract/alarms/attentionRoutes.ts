@@ -27,6 +27,7 @@ export const attentionKinds = [
   'testCopies',
   'expiredSnapshots',
   'oldSnapshots',
+  'untestedVersion',
 ] as const;
 export type AttentionKind = (typeof attentionKinds)[number];
 

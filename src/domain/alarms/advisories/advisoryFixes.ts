@@ -87,6 +87,7 @@ const fixes: Readonly<Record<AdvisoryKind, (context: ItemContext) => AdvisoryFix
     buttons: [{ ...recoverGuestsButton(id), action: { kind: 'recoverFromBackups', id } }],
   }),
   storageFilling: storageFix,
+  untestedVersion: () => ({ buttons: [] }),
   jobKeepsAll: ({ clusterId, item: { id } }) => ({
     buttons: [retentionButton(clusterId, id.slice(id.indexOf(':') + 1)), backupJobsButton(clusterId)],
   }),

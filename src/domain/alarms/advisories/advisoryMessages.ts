@@ -41,6 +41,8 @@ export const advisoryMessages = defineMessages('advisory', {
   expiredSnapshots: '{count} {count:snapshot|snapshots} named {name} {count:is|are} past the removal date.',
   oldSnapshots: '{guests} {count:has a snapshot|have snapshots} older than {days} days.',
   rebootPending: '{count} {count:node needs|nodes need} a reboot to run the new kernel.',
+  untestedVersion:
+    'Proxmox VE {release} is newer than {tested}, the newest version that Proxbox was tested with.',
 
   dataNotCurrent: 'Nothing was checked, because the data is not current.',
   storagesNotChecked: 'The growth of {names} is unknown.',

@@ -1,7 +1,8 @@
 import { formatCount } from '../../../base/format.ts';
-import { joinSentences, plainText } from '../../../base/text.ts';
+import { compareNatural, joinSentences, plainText } from '../../../base/text.ts';
 import type { Guest } from '../../../contract/model/guests/guest.ts';
 import { isTestCopy, needsBackup, testCopyTag } from '../../../contract/model/guests/testCopy.ts';
+import { newestTestedRelease } from '../../../contract/proxmoxVersions.ts';
 import { missingBackupQuery, recordedHealth } from '../../backups/backupHealth.ts';
 import { recordedHealthCounts } from '../../backups/recordedHealthCounts.ts';
 import type { ClusterIndex } from '../../model/clusterIndex.ts';
@@ -42,7 +43,7 @@ interface GuestFindings {
 const cachedFindings = new RevisionCache<GuestFindings>();
 
 /**
- * Checks the backups, the failure tolerance and the test copies of a cluster.
+ * Checks the backups, the failure tolerance, the test copies and the version of a cluster.
  *
  * @param alarms its other alarms. A guest whose backup problem one of them reports is not reported as at risk again.
  */
@@ -62,7 +63,7 @@ export function checkRecords(
   return joinResults([
     checkBackups(entry, findings, alarms),
     checkTolerance(source, entry),
-    { items: findings.testCopies, notChecked: [] },
+    { items: [...findings.testCopies, ...checkVersion(entry)], notChecked: [] },
   ]);
 }
 
@@ -175,6 +176,13 @@ function checkTolerance(source: AlarmSource, { id }: ClusterEntry): CheckResult 
     subjects: [tolerance.cause ?? tolerance.code],
   });
   return { items: [item], notChecked: [] };
+}
+
+function checkVersion({ record }: ClusterEntry): Advisory[] {
+  const release = /^\d+\.\d+/.exec(record.pveVersion ?? '')?.[0];
+  if (release === undefined || compareNatural(release, newestTestedRelease) <= 0) return [];
+  const message = messages.untestedVersion.message({ release, tested: newestTestedRelease });
+  return [advisory({ kind: 'untestedVersion', message, subjects: [release] })];
 }
 
 /** Returns the filling storages that a cluster's record lists. It has no dates, so a forecast replaces these. */

@@ -234,6 +234,17 @@ export const advisoryKinds = {
     order: 850,
     inputs: evidenceOf('oldSnapshots'),
   },
+  untestedVersion: {
+    ...info,
+    name: 'Untested Proxmox version',
+    shortLabel: 'Untested version',
+    description:
+      'The cluster runs a release of Proxmox VE that is newer than any that this version of Proxbox was tested with.',
+    remedy: remedy.step('Update Proxbox. Until then, check unexpected alarms and refusals in Proxmox.'),
+    area: 'nodes',
+    order: 860,
+    inputs: { sections: ['resources'], isKnown: ({ cluster }) => cluster.pveVersion !== null },
+  },
 } as const satisfies Record<AdvisoryKind, AlarmKindDefinition>;
 
 /** Whether a kind is an advisory. */

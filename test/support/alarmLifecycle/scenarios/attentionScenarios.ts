@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { copyMark } from '../../../../src/aggregator/collect/testCopies/copyMark.ts';
 import { testCopyTag } from '../../../../src/contract/model/guests/testCopy.ts';
+import { newestTestedRelease } from '../../../../src/contract/proxmoxVersions.ts';
 import type { AdvisoryKind } from '../../../../src/domain/alarms/advisories/advisory.ts';
 import { oldSnapshotDays } from '../../../../src/domain/snapshots/removalDate.ts';
 import {
@@ -63,6 +64,15 @@ const update = (withKernel: boolean): Step => [
   (site) => publishUpdates(site.node(2).packages, { withKernel }),
   (site) => installUpdates(site.node(2).packages),
   skipTime(10 * minuteMs),
+];
+
+/** The aggregator reads the version every few minutes. */
+const installManager = (version: string): Step => [
+  (site) => {
+    for (const { packages } of site.actualState.nodes.values())
+      Object.assign(packages.byName.get('pve-manager') ?? {}, { installed: version, candidate: version });
+  },
+  wait(6 * minuteMs),
 ];
 
 const setSyncManual = (isManual: boolean): Step =>
@@ -219,6 +229,17 @@ export const attentionScenarios: Readonly<Record<Exclude<AdvisoryKind, 'storageF
     worse: { 'another kernel is installed': update(true) },
     recovery: reboot(2),
     removal: retireNode,
+  },
+  untestedVersion: {
+    ...item,
+    probe: alarmProbe,
+    harmless: installManager(`${newestTestedRelease}.99`),
+    fault: installManager('99.0.1'),
+    evidence: ['version'],
+    move: reasons.wholeCluster,
+    worse: { 'another release is installed': installManager('99.1.0') },
+    recovery: installManager(`${newestTestedRelease}.0`),
+    removal: stopMonitoring,
   },
   unsavedDisks: {
     ...aboutBackups,
