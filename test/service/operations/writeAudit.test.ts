@@ -367,8 +367,11 @@ class WriteExerciser {
   }
 
   async #maintenance(): Promise<void> {
-    const { nodes } = worldOf(this.#service, 'rack');
-    for (const { packages } of nodes.values())
+    const rack = worldOf(this.#service, 'rack');
+    const { vmid } = putGuest(rack, { vmid: this.#nextVmid++, node: 'rack-n01', storage: 'ceph-vm' });
+    await this.#operate('rack', [{ operation: 'add_to_ha', vmid, options: { state: 'started' } }]);
+    await until(() => rack.store.managerStatus?.node_status['rack-n03'] === 'online');
+    for (const { packages } of rack.nodes.values())
       Object.assign(packages.byName.get('pve-manager') ?? {}, { installed: '9.3.1', candidate: '9.3.1' });
     for (const operation of ['enter_maintenance', 'leave_maintenance'] as const)
       await this.#operate('rack', [{ operation, node: 'rack-n03' }]);
