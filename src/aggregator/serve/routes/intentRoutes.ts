@@ -211,11 +211,11 @@ export function registerIntentRoutes(registrar: RouteRegistrar, options: IntentR
       const plan = await intent.operate.drainPlan(cluster, params.node, snapshot);
       const moves = await intent.preview(cluster, drainProposal(plan, params.node, snapshot));
       const findings = [...(plan.ranked_findings ?? []), ...(moves.ranked_findings ?? [])];
-      const [, actor] = clusterAndActor(params, request);
       return {
         ...plan,
         can_enter_maintenance:
-          plan.can_enter_maintenance && actor.has(operations.enter_maintenance.permission),
+          plan.can_enter_maintenance &&
+          actorOf(request, cluster.key).has(operations.enter_maintenance.permission),
         consequences: moves.consequences,
         ranked_findings: worstFirst(findings),
       };
