@@ -4,6 +4,7 @@ import type { PlanReply } from '../../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { registerClusters } from '../../support/netbox/netboxEndpoint.ts';
+import type { PluginVersion } from '../../support/netbox/netboxFields.ts';
 import type { Row } from '../../support/netbox/netboxRow.ts';
 import { type NetBoxUnderTest, startStandIn } from '../../support/netbox/netboxUnderTest.ts';
 import { BranchStandIn, vmsPath } from '../../support/plugin/branchStandIn.ts';
@@ -36,9 +37,9 @@ export class BranchFixture {
     this.branch = new BranchStandIn(parts.netbox);
   }
 
-  static async start(): Promise<BranchFixture> {
+  static async start(pluginVersion: PluginVersion = '0.0.29.post6'): Promise<BranchFixture> {
     const fixture = await PluginFixture.start();
-    const netbox = await startStandIn({ hasPlugin: true });
+    const netbox = await startStandIn({ hasPlugin: true, pluginVersion });
     const { opened, plugin, admin } = await fixture.open(['lab', 'edge'], {
       netboxPlugin: { encryptionKey: 'what-encrypts-credentials-of-netbox-01' },
       apiKeys: [

@@ -133,6 +133,7 @@ describe('a NetBox branch that is applied to Proxmox', () => {
       ?.config.set('description', `${block(1)}\nold title\nsecond line`);
     await world.sync();
     world.branch.update(vmsPath, web, { description: 'new title' });
+    world.branch.merge();
     const diff = world.branch.diffOf('update', web) as { payload: Row };
     await world.apply({ ...diff, payload: { ...diff.payload, description: `new title\n\n${block(2)}` } });
     assert.equal(
@@ -326,33 +327,27 @@ describe('a NetBox branch that is applied to Proxmox', () => {
     assert.deepEqual([run.actor, entries[0]?.actor], ['mira (via netbox)', 'mira (via netbox)']);
   });
 
-  for (const [when, forbiddenPath, tags] of [
-    ['the branch can be read', '', ['ci', 'do-not-stop']],
-    ["the branch's changes cannot be read", '/plugins/branching/changes/', ['billing', 'ci', 'do-not-stop']],
-    ['NetBox cannot be read', '/', ['archive', 'billing', 'ci', 'do-not-stop']],
-  ] as const)
-    it(`keeps tags and notes that were added in Proxmox if ${when}`, async () => {
-      const wiki = await world.vm('old-wiki');
-      const tagIds = (...slugs: string[]) =>
-        tables()
-          .all('/extras/tags/')
-          .filter(({ slug }) => slugs.includes(String(slug)))
-          .map(({ id }) => id);
-      await world.netbox.put('/extras/tags/', { name: 'billing', slug: 'billing' });
-      await world.netbox.change('/extras/tags/', Number(tagIds('archive')[0]), { name: 'Retired systems' });
-      await world.netbox.change(vmsPath, wiki, { tags: tagIds('proxbox', 'archive', 'billing') });
-      world.guests('lab').get(105)?.config.set('tags', 'archive;do-not-stop').set('description', 'Call Eva');
-      world.branch.update(vmsPath, wiki, { tags: tagIds('proxbox', 'billing', 'ci'), description: 'Wiki' });
-      world.branch.merge();
-      world.branch.forbidden.add(forbiddenPath);
-      const [result] = await world.apply(world.branch.diffOf('update', wiki));
-      const config = world.config('lab', 105);
-      assert.deepEqual(
-        [String(config.tags).split(';').sort(), String(config.description).trim()],
-        [tags, 'Wiki\nCall Eva'],
-      );
-      assert.ok(result?.message?.includes(branchChangeMessages.notesKept()));
-    });
+  it('keeps tags and notes that were added in Proxmox', async () => {
+    const wiki = await world.vm('old-wiki');
+    const tagIds = (...slugs: string[]) =>
+      tables()
+        .all('/extras/tags/')
+        .filter(({ slug }) => slugs.includes(String(slug)))
+        .map(({ id }) => id);
+    await world.netbox.put('/extras/tags/', { name: 'billing', slug: 'billing' });
+    await world.netbox.change('/extras/tags/', Number(tagIds('archive')[0]), { name: 'Retired systems' });
+    await world.netbox.change(vmsPath, wiki, { tags: tagIds('proxbox', 'archive', 'billing') });
+    world.guests('lab').get(105)?.config.set('tags', 'archive;do-not-stop').set('description', 'Call Eva');
+    world.branch.update(vmsPath, wiki, { tags: tagIds('proxbox', 'billing', 'ci'), description: 'Wiki' });
+    world.branch.merge();
+    const [result] = await world.apply(world.branch.diffOf('update', wiki));
+    const config = world.config('lab', 105);
+    assert.deepEqual(
+      [String(config.tags).split(';').sort(), String(config.description).trim()],
+      [['ci', 'do-not-stop'], 'Wiki\nCall Eva'],
+    );
+    assert.ok(result?.message?.includes(branchChangeMessages.notesKept()));
+  });
 
   it('warns before it replaces a value that was also changed in Proxmox', async () => {
     world.branch.update(vmsPath, await world.vm('old-wiki'), { vcpus: 3 });

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
-import { applyResultMessages } from '../../../src/aggregator/changes/workflows/documents/apply/applyResultMessages.ts';
 import type { PlanReply } from '../../../src/contract/intent/plan.ts';
 import type { IntentRun } from '../../../src/contract/intent/run.ts';
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { adminKey, PluginFixture, pluginKey } from './pluginHarness.ts';
 
-describe('a guest that is created and changed in NetBox', () => {
+describe('a guest that is created in NetBox', () => {
   let fixture: PluginFixture;
   beforeEach(async () => {
     fixture = await PluginFixture.start();
@@ -18,7 +17,7 @@ describe('a guest that is created and changed in NetBox', () => {
         {
           key: pluginKey,
           label: 'netbox',
-          permissions: ['view', 'netbox_plugin', 'intent_create_vm', 'intent_update_vm'],
+          permissions: ['view', 'netbox_plugin', 'intent_create_vm'],
         },
         { key: adminKey, label: 'ada', permissions: ['view', 'admin'] },
       ],
@@ -49,30 +48,18 @@ describe('a guest that is created and changed in NetBox', () => {
       tags: ['Proxbox', 'web server'],
       description: 'made in NetBox',
     };
-    // The plugin sends one request per change, all with its job's ID.
-    const apply = async (op: string, change: object): Promise<IntentRun> => {
-      const diffs = [{ op, kind: 'qemu', payload: { ...payload, ...change } }];
-      const planned = await plugin.call('POST', '/intent/plan', {
-        endpoint_id: endpointId,
-        branch_id: 7,
-        actor: 'mira',
-        diffs,
-      });
-      assert.equal((planned.body as PlanReply).permitted, true, JSON.stringify(planned.body));
-      const body = { run_uuid: 'job-1', branch_id: 7, actor: 'mira', diffs };
-      const applied = await plugin.call('POST', `/intent/apply?endpoint_id=${endpointId}`, body);
-      return applied.body as IntentRun;
-    };
-    const config = () => fixture.simulator.world.clusters.get('lab')?.world.guests.get(170)?.config;
-
-    assert.equal((await apply('create', {})).results[0]?.status, 'succeeded');
-    assert.match(config()?.get('scsi0') ?? '', /size=16G/);
-    const larger = await apply('update', { disk_gb: 32_768 });
-    assert.equal(
-      larger.results[0]?.message,
-      applyResultMessages.diskResized({ disk: 'scsi0', size: '32 GiB' }),
-    );
-    assert.match(config()?.get('scsi0') ?? '', /size=32G/);
-    assert.equal((await apply('update', { disk_gb: 32_000 })).results[0]?.status, 'skipped');
+    const diffs = [{ op: 'create', kind: 'qemu', payload }];
+    const planned = await plugin.call('POST', '/intent/plan', {
+      endpoint_id: endpointId,
+      branch_id: 7,
+      actor: 'mira',
+      diffs,
+    });
+    assert.equal((planned.body as PlanReply).permitted, true, JSON.stringify(planned.body));
+    const body = { run_uuid: 'job-1', branch_id: 7, actor: 'mira', diffs };
+    const applied = await plugin.call('POST', `/intent/apply?endpoint_id=${endpointId}`, body);
+    assert.equal((applied.body as IntentRun).results[0]?.status, 'succeeded');
+    const config = fixture.simulator.world.clusters.get('lab')?.world.guests.get(170)?.config;
+    assert.match(config?.get('scsi0') ?? '', /size=16G/);
   });
 });

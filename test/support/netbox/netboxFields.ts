@@ -38,6 +38,10 @@ const nameAndSlugFields = { name: text(100, true), slug: text(100, true), ...com
 /** The base path of the plugin's API. */
 export const pluginPath = '/plugins/proxbox';
 
+/** The versions of the plugin that the stand-in emulates. */
+export const pluginVersions = ['0.0.29.post6', '0.0.34.post3'] as const;
+export type PluginVersion = (typeof pluginVersions)[number];
+
 /** The plugin's settings, a single row that cannot be created or deleted. */
 export const settingsPath = `${pluginPath}/settings/`;
 export const defaultPluginSettings = {

@@ -5,6 +5,7 @@ import {
   emptyRoutes,
   type FieldSchema,
   netboxFields,
+  type PluginVersion,
   pluginPath,
   settingsPath,
 } from './netboxFields.ts';
@@ -18,6 +19,8 @@ export interface StandInOptions {
   readonly release?: '4.5' | '4.6' | '4.7';
   /** Whether the plugin netbox-proxbox is installed. */
   readonly hasPlugin?: boolean;
+  /** The plugin's version. Default: 0.0.29.post6. */
+  readonly pluginVersion?: PluginVersion;
   /** Whether netbox-branching is installed. All branches share one set of objects here. */
   readonly hasBranches?: boolean;
   /** If `false`, emulates a proxy that strips the `API-Version` header. */
@@ -58,7 +61,7 @@ export interface NetBoxStandIn {
 export async function startNetBoxStandIn(options: StandInOptions = {}): Promise<NetBoxStandIn> {
   const release = options.release ?? '4.7';
   const token = options.token ?? 'nbt_standin.0123456789abcdef0123456789abcdef01234567';
-  const tables = new NetBoxTables(release);
+  const tables = new NetBoxTables(release, options.pluginVersion);
   if (options.hasPlugin === true) tables.rows.get(settingsPath)?.set(1, { id: 1, ...defaultPluginSettings });
   const server = http.createServer((request, response) => {
     let text = '';
@@ -131,7 +134,7 @@ export function handleRequest(
 ): ApiResponse {
   if (request.path === '/status/') {
     const plugins = {
-      ...(hasPlugin ? { netbox_proxbox: '0.0.29' } : {}),
+      ...(hasPlugin ? { netbox_proxbox: tables.pluginVersion } : {}),
       ...(hasBranches ? { netbox_branching: '1.2.2' } : {}),
     };
     return { status: 200, body: { 'netbox-version': `${release}.3`, plugins } };

@@ -1,4 +1,4 @@
-import { type FieldSchema, netboxFields } from './netboxFields.ts';
+import { type FieldSchema, netboxFields, type PluginVersion } from './netboxFields.ts';
 import { NetBoxApiError, type Row, type TableView } from './netboxRow.ts';
 import { checkRules } from './netboxRules.ts';
 
@@ -18,6 +18,7 @@ const objectTypes: Readonly<Record<string, string>> = {
 /** The in-memory database of the NetBox stand-in. Relations and tags are stored as IDs. */
 export class NetBoxTables implements TableView {
   readonly release: string;
+  pluginVersion: PluginVersion;
   /** The rows by API path and ID. */
   readonly rows = new Map<string, Map<number, Row>>();
   /** Branches of netbox-branching. */
@@ -29,7 +30,8 @@ export class NetBoxTables implements TableView {
   isVisible: (path: string, row: Row) => boolean = () => true;
   #lastId = 0;
 
-  constructor(release: string) {
+  constructor(release: string, pluginVersion: PluginVersion = '0.0.29.post6') {
+    this.pluginVersion = pluginVersion;
     this.release = release;
     for (const path of Object.keys(netboxFields)) this.rows.set(path, new Map());
   }

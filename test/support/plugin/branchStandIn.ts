@@ -39,6 +39,8 @@ export class BranchStandIn {
   readonly users: Row[] = [];
   /** The paths that return 403. `'/'` matches all paths. */
   readonly forbidden = new Set<string>();
+  /** The paths whose rows a permission's constraint hides. */
+  readonly hidden = new Set<string>();
   readonly #standIn: NetBoxStandIn;
   #status = 'ready';
 
@@ -73,7 +75,7 @@ export class BranchStandIn {
           ? { status: 404, body: '{"detail":"No DeletionRequest matches the given query."}' }
           : { status: 200, body: JSON.stringify(row) };
       }
-      const results = lists[path]?.();
+      const results = this.hidden.has(path) ? [] : lists[path]?.();
       return results === undefined ? null : { status: 200, body: JSON.stringify({ next: null, results }) };
     };
   }
@@ -140,15 +142,18 @@ export class BranchStandIn {
       .all('/plugins/proxbox/sync-state/virtual-machines/')
       .find((row) => row.virtual_machine === id);
     const intent = this.intents.find((row) => (row.virtual_machine as Row).id === id) ?? {};
+    const isOld = tables.pluginVersion === '0.0.29.post6';
+    const isContainerFormat = kind === 'lxc' && (op === 'create' || !isOld);
+    assert.ok(isOld || (state?.proxmox_vm_id && intent.target_node), 'the plugin sends no such change');
     const payload = {
       vmid: state?.proxmox_vm_id ?? null,
-      name: vm.name,
+      [isContainerFormat && !isOld ? 'hostname' : 'name']: vm.name,
       node: intent.target_node ?? null,
       cores: vm.vcpus,
-      memory: vm.memory,
+      [isOld ? 'memory' : 'memory_mib']: vm.memory,
       storage: intent.target_storage ?? null,
-      ...(kind === 'lxc' && op === 'create'
-        ? { swap: null, rootfs: null, ostemplate: intent.ostemplate ?? null }
+      ...(isContainerFormat
+        ? { swap: intent.swap ?? null, rootfs: null, ostemplate: intent.ostemplate ?? null }
         : { disk_gb: null, iso: null, template_vmid: intent.template_vmid ?? null }),
       tags: (vm.tags as Row[]).map(({ name }) => name),
       description: vm.description || null,

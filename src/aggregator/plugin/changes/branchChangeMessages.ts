@@ -47,6 +47,14 @@ export const branchChangeMessages = defineFindings('branchChange', {
   dataUnreadable:
     'The data for this change cannot be read from NetBox or Proxmox: {reason}. Nothing was changed.',
   nodeRequired: 'No node is specified for {vm}. Set the target node in its Proxmox VM intent.',
+  vmidRequiredByPlugin:
+    'The plugin will not send {vm}, because no VMID was found in its sync state. Enter one there, such as {vmid}, and make sure that the NetBox token can view sync states.',
+  nodeRequiredByPlugin:
+    'The plugin will not send {vm}, because no target node was found in its Proxmox VM intent. Enter {node} there, and make sure that the NetBox token can view VM intents.',
+  changesHidden:
+    "{vm} cannot be updated, because NetBox does not show which of its fields the branch changed. Its other values could undo newer changes in Proxmox. Allow the NetBox token to view branch changes and the plugin's apply jobs.",
+  changesUnreadable:
+    "{cause} The guest cannot be updated without knowing which fields the branch changed. Check the NetBox endpoint in the plugin, and allow its token to view VMs, branch changes and the plugin's apply jobs.",
   cloneDiskNames: 'The disk names of {vm} must match those in its template, such as scsi0.',
   diskNotFound:
     'Disk "{disk}" of {vm} does not match a disk in Proxmox. Rename it to match its name in Proxmox, such as {example}.',
@@ -86,11 +94,6 @@ export const branchChangeMessages = defineFindings('branchChange', {
   unsupportedChange:
     'The NetBox plugin can only create, update and delete guests. Use an intent document for other changes.',
   statusNotApplied: 'The guest will not be started or stopped to match its status in NetBox.',
-  tagsNotRemoved: informs(
-    'Tags',
-    'None will be removed',
-    'No tags will be removed, because the changes of the branch are unknown.',
-  ),
   notesKept: informs(
     'Notes',
     'Kept below the new description',

@@ -23,6 +23,8 @@ const changeSchema = z.object({
 });
 type ChangeRow = z.infer<typeof changeSchema>;
 
+export const applyJobsPath = '/plugins/proxbox/apply-jobs/';
+
 const applyJobSchema = z.object({
   id: z.number(),
   run_uuid: z.string(),
@@ -198,8 +200,6 @@ export async function readApplyJobs(
   field: 'run_uuid' | 'branch_id',
   value: string | number,
 ): Promise<ApplyJob[] | null> {
-  const rows = await nullIfUnavailable(
-    listRows(client, '/plugins/proxbox/apply-jobs/', applyJobSchema, [[field, value]]),
-  );
+  const rows = await nullIfUnavailable(listRows(client, applyJobsPath, applyJobSchema, [[field, value]]));
   return rows?.filter((row) => row[field] === value) ?? null;
 }

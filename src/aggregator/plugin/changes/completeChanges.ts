@@ -8,6 +8,7 @@ import { normalizeNetBoxDiff } from '../../changes/checks/settings/normalizeNetB
 import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
+import { applyJobsPath, type BranchChanges } from './branchChanges.ts';
 import { completeCreation } from './completeCreation.ts';
 import { completeUpdate } from './completeUpdate.ts';
 import {
@@ -16,12 +17,12 @@ import {
   type GuestResolver,
   type ResolvedChange,
 } from './guestResolver.ts';
-import { getDiffVmid } from './matchVm.ts';
 import { type DescriptionChange, mergeNotes } from './mergeNotes.ts';
-import { mergeTags, readTagChanges, type TagChanges, tagNamesSchema } from './mergeTags.ts';
-import { kindOf, ownershipOfVm, vmidOf } from './netboxVms.ts';
+import { mergeTags, readTagChanges } from './mergeTags.ts';
+import { kindOf, type NetBoxVm, vmidOf } from './netboxVms.ts';
 import { reserveVmid } from './newVmids.ts';
-import { type Payload, payloadFor, withoutUnset } from './pluginPayload.ts';
+import { type Payload, payloadFor, withoutUnset, withUniformNames } from './pluginPayload.ts';
+import { requireSendable } from './requireSendable.ts';
 import { describeUnappliedFields } from './unappliedFields.ts';
 import { readVmParts, type VmParts } from './vmParts.ts';
 
@@ -68,7 +69,7 @@ async function complete(
   loadVmParts: (source: ChangeSource) => Promise<VmParts>,
   reserved: Set<number>,
 ): Promise<CompletedChange> {
-  if ('readError' in source) return completeWithoutNetBox({ diff, cluster }, source.readError, resolver);
+  if ('readError' in source) return completeWithoutNetBox(diff, source.readError);
   const { vm, changes } = source;
   // The plan summary page sends no payload, and sends `qemu` for a container that exists only in the branch.
   const kind = diff.kind === 'lxc' || (diff.kind === 'qemu' && diff.payload != null) ? diff.kind : kindOf(vm);
@@ -79,10 +80,9 @@ async function complete(
       warnings: [warning('netbox_data_deleted', branchChangeMessages.netboxDataDeleted.finding())],
     };
   const parts = await loadVmParts(source);
-  // The plugin builds every update payload in the QEMU format, even for a container.
-  const provided = withoutUnset(
-    diff.payload ?? payloadFor(vm, parts.intent, diff.op === 'create' ? kind : 'qemu'),
-  );
+  const provided = withoutUnset(withUniformNames(diff.payload ?? payloadFor(vm, parts.intent, kind)));
+  // Only the merge validator and the plan summary page send no payload.
+  const isBeforeMerge = diff.payload == null;
   const unapplied = (payload: Payload): CheckResult[] =>
     describeUnappliedFields(changes, { vm, parts, payload, isNew: diff.op === 'create' }).map((text) =>
       warning('not_applied', explain(checkMessages.notApplied.finding(), text)),
@@ -98,6 +98,11 @@ async function complete(
       diff.desired_vmid ??
       vm.state?.proxmox_vm_id ??
       (await reserveVmid(cluster, reserved, await resolver.netbox()));
+    if (isBeforeMerge)
+      requireSendable(await resolver.pluginVersion(), vm, parts.intent, {
+        vmid: payload.vmid,
+        node: payload.node,
+      });
     return {
       diff: normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset(payload) }),
       warnings: [
@@ -106,65 +111,50 @@ async function complete(
       ],
     };
   }
+  // A permission's constraint hides rows without an error.
+  if (changes?.vmIds('update').includes(vm.id) !== true)
+    throw unknownChanges(branchChangeMessages.changesHidden({ vm: vm.name }));
   const vmid = vmidOf(vm) ?? 0;
-  const live = (await resolver.liveGuest(cluster, vmid))?.values ?? {};
+  const guest = await resolver.liveGuest(cluster, vmid);
+  const live = guest?.values ?? {};
   const { payload, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
-  const normalized = normalizeNetBoxDiff({ ...baseDiff, payload: withoutUnset({ ...payload, vmid }) });
-  const tags = await readTagChanges(source, provided.tags);
-  return withTagsAndNotes(
-    { diff: normalized, warnings: [...warnings, ...unapplied(payload)] },
-    tags,
-    descriptionChange(provided.description, source),
-    live,
-  );
+  const notes = mergeNotes(descriptionChange(provided.description, vm, changes), live.description ?? '');
+  const tags = mergeTags(await readTagChanges(source, changes), live.tags ?? '');
+  if (isBeforeMerge && guest !== null && Object.keys({ ...payload, ...tags, ...notes.fields }).length > 0) {
+    // The apply job sends only its own ID, through which the branch is found.
+    if (!(await resolver.canView(applyJobsPath)))
+      throw unknownChanges(branchChangeMessages.changesHidden({ vm: vm.name }));
+    requireSendable(await resolver.pluginVersion(), vm, parts.intent, { vmid, node: guest.node });
+  }
+  const normalized = normalizeNetBoxDiff({ ...baseDiff, payload: { ...payload, vmid } });
+  return {
+    diff: { ...normalized, payload: { ...normalized.payload, ...tags, ...notes.fields } },
+    warnings: [...notes.warnings, ...warnings, ...unapplied(payload)],
+  };
 }
 
-/** If a registered NetBox cannot show what an update changed, the update removes no tags and no notes. */
-async function completeWithoutNetBox(
-  { diff, cluster }: Omit<ResolvedChange, 'source'>,
-  cause: string,
-  resolver: GuestResolver,
-): Promise<CompletedChange> {
-  const { tags, description, disk_gb: diskSize } = diff.payload ?? {};
-  const change = {
+/** @throws ChangeRejectedError for an update, whose payload does not show which fields were changed */
+function completeWithoutNetBox(diff: IntentDiff, cause: string): CompletedChange {
+  if (diff.op === 'update') throw unknownChanges(branchChangeMessages.changesUnreadable({ cause }));
+  return {
     diff: normalizeNetBoxDiff(diff),
     warnings:
-      diff.op === 'delete' || diskSize != null
+      diff.op === 'delete' || diff.payload?.disk_gb != null
         ? []
         : [warning('not_applied', branchChangeMessages.disksNotCompared.finding({ cause }))],
   };
-  if (diff.op !== 'update' || !resolver.hasNetBox) return change;
-  const live = (await resolver.liveGuest(cluster, getDiffVmid(diff) ?? 0))?.values ?? {};
-  const added = tagNamesSchema.parse(tags).map((name) => ({ name }));
-  if (tags != null)
-    change.warnings.push(warning('not_applied', branchChangeMessages.tagsNotRemoved.finding()));
-  return withTagsAndNotes(change, { added, removed: [] }, descriptionChange(description, null), live);
 }
 
-function descriptionChange(provided: unknown, source: ChangeSource | null): DescriptionChange {
+function unknownChanges(message: string): ChangeRejectedError {
+  return new ChangeRejectedError(409, 'changes_unknown', message);
+}
+
+function descriptionChange(provided: unknown, vm: NetBoxVm, changes: BranchChanges): DescriptionChange {
   const { text, metadata } = splitNotes(typeof provided === 'string' ? provided : null);
-  if (source === null) return { text, metadata, previous: null };
-  const { vm, changes } = source;
-  if (changes === null) return { text, metadata, previous: ownershipOfVm(vm)?.fields.description ?? null };
   return {
     text: changes.isChanged('vm', vm.id, 'description') ? text : '',
     metadata,
     previous: fingerprintOf(changes.vmVersions(vm.id).before.description),
-  };
-}
-
-/** Replaces NetBox's complete tag list and description with edits of the guest's own tags and notes. */
-function withTagsAndNotes(
-  { diff, warnings }: CompletedChange,
-  tags: TagChanges,
-  description: DescriptionChange,
-  live: Readonly<Record<string, string>>,
-): CompletedChange {
-  const { netbox_tags: _tags, notes_title: _title, ...payload } = diff.payload ?? {};
-  const notes = mergeNotes(description, live.description ?? '');
-  return {
-    diff: { ...diff, payload: { ...payload, ...mergeTags(tags, live.tags ?? ''), ...notes.fields } },
-    warnings: [...notes.warnings, ...warnings],
   };
 }
 

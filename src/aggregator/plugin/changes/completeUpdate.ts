@@ -12,7 +12,7 @@ import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts'
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import type { BranchChanges } from './branchChanges.ts';
 import { type NetBoxVm, startsOnBoot } from './netboxVms.ts';
-import type { Payload } from './pluginPayload.ts';
+import { type Payload, withoutUnset } from './pluginPayload.ts';
 import type { NetBoxDisk, VmParts } from './vmParts.ts';
 
 /** Reduces a guest update from the NetBox plugin to the fields changed in its NetBox branch, and adds the disks. */
@@ -21,23 +21,14 @@ export interface UpdateContext {
   readonly vm: NetBoxVm;
   readonly kind: GuestKind;
   readonly parts: VmParts;
-  /** `null` if the branch's changes are unknown. */
-  readonly changes: BranchChanges | null;
+  readonly changes: BranchChanges;
   /** The guest's configuration. */
   readonly live: Readonly<Record<string, string>>;
 }
 
-/** Maps NetBox VM fields to payload fields. */
-const payloadFields = {
-  name: 'name',
-  vcpus: 'cores',
-  memory: 'memory',
-  disk: 'disk_gb',
-};
-
 /**
- * Limits an update to what the branch changed and adds the disks from NetBox. The plugin repeats every value, which
- * would undo whatever was changed in Proxmox since the last sync.
+ * Returns the fields that the branch changed, with the disks from NetBox. The plugin repeats every value, which would
+ * undo whatever was changed in Proxmox since the last sync, so nothing else of its payload is used.
  *
  * @throws ChangeRejectedError when a changed disk cannot be matched
  */
@@ -46,24 +37,23 @@ export function completeUpdate(
   context: UpdateContext,
 ): { readonly payload: Payload; readonly warnings: readonly CheckResult[] } {
   const { vm, kind, parts, changes } = context;
-  // The target node is where the guest was created. It may have migrated since.
-  const { node: _node, ...payload }: Payload = provided;
-  if (changes !== null) {
-    for (const [field, name] of Object.entries(payloadFields))
-      if (!changes.isChanged('vm', vm.id, field)) delete payload[name];
-    if (changes.isChanged('vm', vm.id, 'start_on_boot')) payload.onboot = startsOnBoot(vm);
-    if (kind === 'lxc' && isIntentChanged(vm, changes, 'swap')) payload.swap = parts.intent?.swap;
-    payload.cloud_init = changedCloudInit(payload.cloud_init, vm, changes);
-    if (parts.disks.length === 0 && changes.isChanged('vm', vm.id, 'disk')) payload.disk_gb = vm.disk;
-  }
+  const isChanged = (field: string): boolean => changes.isChanged('vm', vm.id, field);
   const disks = parts.disks.flatMap((disk) => changedDisk(disk, context) ?? []);
-  if (disks.length > 0) Object.assign(payload, { disks, disk_gb: null });
-  if (changes === null) return { payload, warnings: [] };
+  const payload = withoutUnset({
+    name: isChanged('name') ? provided.name : null,
+    cores: isChanged('vcpus') ? provided.cores : null,
+    memory: isChanged('memory') ? provided.memory : null,
+    onboot: isChanged('start_on_boot') ? startsOnBoot(vm) : null,
+    swap: kind === 'lxc' && isIntentChanged(vm, changes, 'swap') ? parts.intent?.swap : null,
+    cloud_init: changedCloudInit(provided.cloud_init, vm, changes),
+    disk_gb: parts.disks.length === 0 && isChanged('disk') ? vm.disk : null,
+    disks: disks.length > 0 ? disks : null,
+  });
   return {
     payload,
     warnings: [
-      ...overwrittenValues(context, changes),
-      ...unappliedChanges(context, changes).map((text) =>
+      ...overwrittenValues(context),
+      ...unappliedChanges(context).map((text) =>
         warning('not_applied', explain(checkMessages.notApplied.finding(), text)),
       ),
     ],
@@ -82,7 +72,7 @@ function changedCloudInit(settings: unknown, vm: NetBoxVm, changes: BranchChange
 }
 
 /** Warns about each value that both the branch and a user in Proxmox have changed. */
-function overwrittenValues({ vm, kind, live }: UpdateContext, changes: BranchChanges): CheckResult[] {
+function overwrittenValues({ vm, kind, changes, live }: UpdateContext): CheckResult[] {
   const { before, after } = changes.vmVersions(vm.id);
   const liveValues = {
     vcpus: configuredCpus(kind, live),
@@ -113,10 +103,7 @@ function changedDisk(
   const liveGib = key === undefined ? null : sizeGibOf(parseDisk(key, live[key] ?? ''));
   // The sync rounds up to whole MiB.
   if (liveGib !== null && Math.ceil(liveGib * 1024) === size) return null;
-  const isChanged =
-    changes?.isChanged('disk', id, 'size') ??
-    (liveGib !== null && size > liveGib * 1024 && liveDisks.includes(key ?? ''));
-  if (!isChanged) return null;
+  if (!changes.isChanged('disk', id, 'size')) return null;
   if (key === undefined)
     throw new ChangeRejectedError(
       422,
@@ -132,7 +119,7 @@ function changedDisk(
   return { key, size_gib: mbToGib(size), ...(storage === undefined ? {} : { storage }) };
 }
 
-function unappliedChanges({ vm }: UpdateContext, changes: BranchChanges): string[] {
+function unappliedChanges({ vm, changes }: UpdateContext): string[] {
   const hasTargetNodeChanged = isIntentChanged(vm, changes, 'target_node');
   const findings: readonly [boolean, string][] = [
     [changes.isChanged('vm', vm.id, 'status'), branchChangeMessages.statusNotApplied()],

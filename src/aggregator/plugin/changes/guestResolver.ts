@@ -1,3 +1,4 @@
+import * as z from 'zod';
 import type { Disposable } from '../../../base/lifecycle.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
 import type { ConfirmedTarget } from '../../../contract/intent/approvalRequest.ts';
@@ -9,7 +10,7 @@ import type { ClusterFacts } from '../../changes/facts/cluster/clusterFacts.ts';
 import { ClusterProbe } from '../../changes/facts/cluster/clusterProbe.ts';
 import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
-import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
+import { isNetBoxFailure, nullIfUnavailable } from '../../netbox/read/listRows.ts';
 import { RegistrationError } from '../registrationError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import {
@@ -83,6 +84,8 @@ export interface GuestHint {
   readonly isNew?: boolean;
 }
 
+const statusSchema = z.object({ plugins: z.object({ netbox_proxbox: z.string().regex(/^\d/) }) });
+
 /**
  * Finds the guest that a plugin request refers to. The plugin sends branch changes with the ID of its first endpoint
  * regardless of the VM's cluster, and VMIDs repeat across clusters, so the NetBox object is decisive. Each instance
@@ -95,6 +98,7 @@ export class GuestResolver implements Disposable {
   #mainClientPromise: Promise<NetBoxClient> | null = null;
   #jobsPromise: Promise<ApplyJob[]> | null = null;
   #linksPromise: Promise<ClusterLinks> | null = null;
+  readonly #responses = new Map<string, Promise<unknown>>();
 
   constructor(options: GuestResolverOptions) {
     this.#options = options;
@@ -111,9 +115,15 @@ export class GuestResolver implements Disposable {
     return { client: await this.mainClient(), links: await this.#links() };
   }
 
-  /** Whether a client for a registered NetBox has been opened. */
-  get hasNetBox(): boolean {
-    return this.#clients.length > 0;
+  /** Returns the plugin's version, or `null` if NetBox does not report it. */
+  async pluginVersion(): Promise<string | null> {
+    const status = await nullIfUnavailable(this.#getOnce('/status/'));
+    return statusSchema.safeParse(status).data?.plugins.netbox_proxbox ?? null;
+  }
+
+  /** Whether the token can view the list at this path. */
+  async canView(path: string): Promise<boolean> {
+    return (await nullIfUnavailable(this.#getOnce(`${path}?limit=1&fields=id`))) !== null;
   }
 
   /** Returns the cluster's probe, which is cached for the duration of this request. */
@@ -274,6 +284,12 @@ export class GuestResolver implements Disposable {
     return client;
   }
 
+  #getOnce(path: string): Promise<unknown> {
+    const response = this.#responses.get(path) ?? this.mainClient().then((client) => client.get(path));
+    this.#responses.set(path, response);
+    return response;
+  }
+
   #links(): Promise<ClusterLinks> {
     this.#linksPromise ??= this.mainClient().then((client) =>
       ClusterLinks.read(client, this.#options.registrations),
@@ -410,7 +426,7 @@ export class GuestResolver implements Disposable {
       const guest = (await probe.facts()).guests.get(vmid);
       if (guest?.node == null) return null;
       const { values } = await probe.guestConfig(guest.node, guest.kind, vmid);
-      return { name: values.name ?? values.hostname ?? defaultGuestName(vmid), values };
+      return { name: values.name ?? values.hostname ?? defaultGuestName(vmid), node: guest.node, values };
     } catch (error) {
       if (!(error instanceof HttpFailure)) throw error;
       throw new ChangeRejectedError(

@@ -3,6 +3,7 @@ import { splitNotes } from '../../../netbox/desired/notes.ts';
 import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import { branchChangeMessages } from './branchChangeMessages.ts';
 import { type NetBoxVm, vmidOf } from './netboxVms.ts';
+import { withUniformNames } from './pluginPayload.ts';
 
 /** Finds the NetBox VM from which the plugin built a change. */
 
@@ -47,7 +48,7 @@ function hasSameValues({ payload = {} }: IntentDiff, vm: NetBoxVm): boolean {
   const description = typeof payload.description === 'string' ? splitNotes(payload.description).text : '';
   return (
     (payload.cores ?? null) === (vm.vcpus === null ? null : Math.round(vm.vcpus)) &&
-    (payload.memory ?? null) === vm.memory &&
+    (withUniformNames(payload).memory ?? null) === vm.memory &&
     description === (vm.description ?? '') &&
     tags.length === vm.tags.length &&
     vm.tags.every(({ name }) => tags.includes(name))

@@ -17,7 +17,7 @@ export interface DescriptionChange {
   /** The new description, or an empty string if it is unchanged. */
   readonly text: string;
   readonly metadata: string | null;
-  /** Fingerprint of the description before the change, or `null` if it is unknown. */
+  /** Fingerprint of the description before the change. */
   readonly previous: Scalar;
 }
 

@@ -4,8 +4,8 @@ import { slugOf } from '../../../netbox/slug.ts';
 import { proxmoxTag } from '../../changes/checks/settings/normalizeNetBoxDiff.ts';
 import { parseTags, pendingTag } from '../../changes/execution/guestCalls/tags.ts';
 import { listRows, nullIfUnavailable } from '../../netbox/read/listRows.ts';
+import type { BranchChanges } from './branchChanges.ts';
 import type { ChangeSource } from './guestResolver.ts';
-import { ownershipOfVm } from './netboxVms.ts';
 import type { Payload } from './pluginPayload.ts';
 
 /** Translates the tags that a branch added or removed into edits that leave a guest's other tags alone. */
@@ -22,24 +22,16 @@ export interface TagChanges {
   readonly removed: readonly Tag[];
 }
 
-/** A list of tag names, as in NetBox's change records and the plugin's payloads. */
-export const tagNamesSchema = z.array(z.string()).catch([]);
+/** A list of tag names, as in NetBox's change records. */
+const tagNamesSchema = z.array(z.string()).catch([]);
 const tagSchema = z.object({ name: z.string(), slug: z.string() });
 
-/** Returns the changes of the branch or, if those cannot be read, the changes since the last sync. */
+/** Returns the tags that the branch added to a VM or removed from it. */
 export async function readTagChanges(
-  { vm, changes, client }: ChangeSource,
-  provided: unknown,
+  { vm, client }: ChangeSource,
+  changes: BranchChanges,
 ): Promise<TagChanges> {
   const toTag = (name: string): Tag => vm.tags.find((tag) => tag.name === name) ?? { name };
-  if (changes === null) {
-    const synced = provided === undefined ? [] : (ownershipOfVm(vm)?.tags ?? []);
-    const current = tagNamesSchema.parse(provided).map(toTag);
-    return {
-      added: current.filter((tag) => !synced.some((slug) => matches(tag, slug))),
-      removed: synced.filter((slug) => !current.some((tag) => matches(tag, slug))).map(toTag),
-    };
-  }
   const versions = changes.vmVersions(vm.id);
   const before = tagNamesSchema.parse(versions.before.tags);
   const after = tagNamesSchema.parse(versions.after.tags);

@@ -3,7 +3,6 @@ import type { GuestKind } from '../../../contract/intent/guestPayload.ts';
 import { parseRows } from '../../../contract/schemas/lenient.ts';
 import { sourceInfoOf } from '../../../netbox/actual.ts';
 import { recordedOwnership } from '../../../netbox/reconcile/ownership.ts';
-import type { Ownership } from '../../../netbox/reconcile/ownershipRecord.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
   listRows,
@@ -210,9 +209,4 @@ export function kindOf({ state, virtual_machine_type: type, role }: NetBoxVm): G
   if (recorded === 'qemu' || recorded === 'lxc') return recorded;
   if (type?.slug?.includes('qemu') === true) return 'qemu';
   return /lxc|container/i.test([type?.slug, type?.name, role?.slug, role?.name].join()) ? 'lxc' : 'qemu';
-}
-
-/** Returns the values that the sync last wrote to a VM, or `null` if it has recorded none. */
-export function ownershipOfVm({ id, custom_fields }: NetBoxVm): Ownership | null {
-  return recordedOwnership({ kind: 'vm', id, row: { custom_fields } });
 }

@@ -8,6 +8,15 @@ import type { VmIntent } from './vmParts.ts';
 /** The payload of a change before it is validated. */
 export type Payload = Record<string, unknown>;
 
+/** Returns a payload of the plugin with one name for each field, whichever version of the plugin sent it. */
+export function withUniformNames({
+  memory_mib: memoryMib,
+  hostname,
+  ...payload
+}: Readonly<Payload>): Payload {
+  return { ...payload, name: hostname ?? payload.name, memory: memoryMib ?? payload.memory };
+}
+
 /** Returns the payload that the plugin's apply job will send for a VM. Its merge validator sends none. */
 export function payloadFor(vm: NetBoxVm, intent: VmIntent | null, kind: GuestKind): Payload {
   return {
