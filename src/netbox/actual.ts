@@ -2,6 +2,7 @@ import { isRecord } from '../base/parseJson.ts';
 import type { SourceInfo } from './desired/desired.ts';
 import { sourceInfoField, syncTagSlug } from './desired/sharedObjects.ts';
 import { type NetBoxKind, objectTypes } from './kinds.ts';
+import { MultiMap } from './multiMap.ts';
 
 /** The actual state of NetBox: the objects that were read, and accessors for their fields. */
 
@@ -19,9 +20,8 @@ export class ActualObjects {
   readonly #requestedKinds = new Set<NetBoxKind>();
   /** Objects that were requested by ID, by kind and ID. */
   readonly #requested = new Set<string>();
-  readonly #dependents = new Map<string, string[]>();
-  /** Display names of the dependent kinds that could not be listed. */
-  readonly unreadableDependents = new Set<string>();
+  readonly #dependents = new MultiMap<string, string>();
+  readonly #unlistedKinds = new MultiMap<string, string>();
   /** Errors of the kinds that could not be read. These kinds are not written, because their objects may already exist. */
   readonly readErrors = new Map<NetBoxKind, string>();
 
@@ -72,13 +72,23 @@ export class ActualObjects {
     return this.#requested.has(`${kind}:${id}`) && this.get(kind, id) === undefined;
   }
 
-  /** Records an object of an unsynced kind, such as a service, that NetBox deletes together with its owner. */
+  /** Records an object of an unsynced kind, such as a service, that NetBox deletes or unlinks with its owner. */
   addDependent(kind: NetBoxKind, id: number, label: string): void {
-    this.#dependents.set(`${kind}:${id}`, [...(this.#dependents.get(`${kind}:${id}`) ?? []), label]);
+    this.#dependents.add(`${kind}:${id}`, label);
   }
 
   dependentsOf({ kind, id }: ActualObject): readonly string[] {
-    return [...(this.#dependents.get(`${kind}:${id}`) ?? [])].sort();
+    return [...this.#dependents.get(`${kind}:${id}`)].sort();
+  }
+
+  /** Records that an object may have dependents of a kind that the token cannot list. */
+  addUnlistedKind(kind: NetBoxKind, id: number, displayName: string): void {
+    this.#unlistedKinds.add(`${kind}:${id}`, displayName);
+  }
+
+  /** Returns the display names of the kinds of dependents that could not be listed for these objects. */
+  unlistedKindsOf(objects: readonly ActualObject[]): string[] {
+    return [...new Set(objects.flatMap(({ kind, id }) => this.#unlistedKinds.get(`${kind}:${id}`)))].sort();
   }
 }
 

@@ -196,6 +196,7 @@ export const kindDefinitions = {
       'mode',
       'untagged_vlan',
       'tagged_vlans',
+      'vlan_translation_policy',
       'vrf',
       'mtu',
       'parent',

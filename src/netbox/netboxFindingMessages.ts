@@ -52,6 +52,8 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
     'The disk was not added because it may duplicate a manually entered disk ({disks}). Rename the existing disk to {disk}, or use --adopt {name} to add the new one.',
   preservedForUserData:
     'The object no longer exists in Proxmox. It was kept because it has manually entered data ({userData}).',
+  preservedUnchecked:
+    'The object no longer exists in Proxmox. It was kept because the token cannot view these kinds of objects, which may depend on it: {kinds}. Allow the token to view them.',
   sharedAddress: 'This address is marked as shared in NetBox, so it was not changed.',
   addressAssigned: 'The address was not added to {nic} because it is already assigned to {owner} in NetBox.',
   addressAssignedElsewhere:
@@ -77,6 +79,8 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
     'Another device now represents the node {node}. Delete device {id} in NetBox, or remove it from the cluster.',
   deletionUnsafe:
     'The VM was not deleted because the token cannot see all of its interfaces, disks and addresses. Delete it in NetBox, or allow the token to view them.',
+  deletionUnchecked:
+    'The VM was not deleted because the token cannot view these kinds of objects, which may depend on it: {kinds}. Delete it in NetBox, or allow the token to view them.',
   metadataUnclosed: 'The closing line with three backticks is missing.',
   metadataNotObject: 'The content is not a JSON object.',
   metadataNotId: 'The value of "{key}" is not a positive integer.',

@@ -18,6 +18,7 @@ const files = [
   'guestRecords',
   'vlans',
   'ownership',
+  'dependents',
   'takeover',
   'nodeNetwork',
   'namesAndTags',

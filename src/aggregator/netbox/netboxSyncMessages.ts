@@ -55,7 +55,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   customFieldFailed: 'The object was skipped because the custom field {name} could not be created.',
 });
 
-/** The names of the kinds of object that NetBox deletes with their owner. */
+/** The names of the kinds of object that NetBox deletes or unlinks with their owner. */
 export const dependentMessages = defineMessages('netboxDependent', {
   service: 'service',
   inventoryItem: 'inventory item',
@@ -65,4 +65,7 @@ export const dependentMessages = defineMessages('netboxDependent', {
   fhrpGroupAssignment: 'FHRP group assignment',
   tunnelTermination: 'tunnel termination',
   l2vpnTermination: 'L2VPN termination',
+  circuitTermination: 'virtual circuit termination',
+  outOfBandAddress: 'out-of-band address of device',
+  macAddress: 'edited MAC address',
 });

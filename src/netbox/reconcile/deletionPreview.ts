@@ -37,6 +37,11 @@ export class DeletionPreviews {
       Number(fieldOf(vm, 'interface_count')) <= nics.length &&
       Number(fieldOf(vm, 'virtual_disk_count')) <= disks.length &&
       !nics.some((nic) => hasUnloadedAddresses(nic, this.#addresses.get(nic.id)));
+    const unlistedKinds = this.#actual.unlistedKindsOf([vm, ...disks, ...nics, ...addresses]);
+    const unchecked =
+      unlistedKinds.length === 0
+        ? null
+        : netboxFindingMessages.deletionUnchecked.message({ kinds: unlistedKinds.join(', ') });
     return {
       deletedObjects: [
         ...[...disks, ...nics].map((part) => this.#describe(part)),
@@ -46,9 +51,7 @@ export class DeletionPreviews {
           .map((address) => netboxChangeMessages.ipAddress({ address: textOf(address, 'address') })),
         ...this.#actual.dependentsOf(vm),
         ...(records.length === 0 ? [] : [netboxChangeMessages.pluginRecords()]),
-        ...[...this.#actual.unreadableDependents]
-          .sort()
-          .map((kindName) => netboxChangeMessages.unlistedDependents({ kind: kindName })),
+        ...unlistedKinds.map((kind) => netboxChangeMessages.unlistedDependents({ kind })),
       ],
       keptAddresses: preserved.map((address) => ({ id: address.id, address: textOf(address, 'address') })),
       primaryIpsToClear: (['primary_ip4', 'primary_ip6'] as const).flatMap((field) =>
@@ -56,7 +59,7 @@ export class DeletionPreviews {
           .filter(({ id }) => id === fieldOf(vm, field))
           .map(({ id }) => ({ kind: 'vm' as const, id: vm.id, field, addressId: id })),
       ),
-      blockedReason: isComplete ? null : netboxFindingMessages.deletionUnsafe.message(),
+      blockedReason: isComplete ? unchecked : netboxFindingMessages.deletionUnsafe.message(),
     };
   }
 

@@ -35,8 +35,8 @@ export interface ObsoleteParts {
 }
 
 /**
- * Finds parts of guests and nodes that no longer exist in Proxmox. Only parts that the sync created and that hold no user data
- * are removed.
+ * Finds parts of guests and nodes that no longer exist in Proxmox. Only parts that the sync created and that are known to hold
+ * no user data are removed.
  */
 export function findObsoleteParts(
   desired: DesiredObjects,
@@ -66,11 +66,21 @@ export function findObsoleteParts(
         addresses === null
           ? matching.userData(object)
           : interfaceUserData(object, addresses, actual, matching);
+      const unmatchedAddresses = (addresses?.get(object.id) ?? []).filter(
+        (address) => !matching.isClaimed(address),
+      );
+      const unlistedKinds = actual.unlistedKindsOf([object, ...unmatchedAddresses]);
       if (userData.length > 0)
         notes.push({
           cluster,
           label,
           ...netboxFindingMessages.preservedForUserData.message({ userData: userData.join(', ') }),
+        });
+      else if (unlistedKinds.length > 0)
+        notes.push({
+          cluster,
+          label,
+          ...netboxFindingMessages.preservedUnchecked.message({ kinds: unlistedKinds.join(', ') }),
         });
       else
         removals.push({

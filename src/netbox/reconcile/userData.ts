@@ -29,6 +29,7 @@ const userFields: Partial<Record<NetBoxKind, readonly string[]>> = {
     'mode',
     'untagged_vlan',
     'tagged_vlans',
+    'vlan_translation_policy',
     'primary_mac_address',
   ],
   ipAddress: [

@@ -13,6 +13,7 @@ export const paths = {
   clusters: '/virtualization/clusters/',
   addresses: '/ipam/ip-addresses/',
   services: '/ipam/services/',
+  journal: '/extras/journal-entries/',
   macs: '/dcim/mac-addresses/',
   devices: '/dcim/devices/',
   tags: '/extras/tags/',

@@ -119,6 +119,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     status: choice('offline', 'active', 'planned', 'staged', 'failed', 'inventory', 'decommissioning'),
     primary_ip4: relation('/ipam/ip-addresses/'),
     primary_ip6: relation('/ipam/ip-addresses/'),
+    oob_ip: relation('/ipam/ip-addresses/'),
     comments: text(),
     ...commonFields,
   },
@@ -219,6 +220,7 @@ export const netboxFields: Readonly<Record<string, Readonly<Record<string, Field
     name: text(100, true),
     protocol: choice('tcp', 'udp'),
     ports: { type: 'list' },
+    ipaddresses: { type: 'list', to: '/ipam/ip-addresses/' },
   },
   '/extras/journal-entries/': {
     assigned_object_type: text(undefined, true),
@@ -236,6 +238,7 @@ export const emptyRoutes: readonly string[] = [
   '/ipam/fhrp-group-assignments/',
   '/vpn/tunnel-terminations/',
   '/vpn/l2vpn-terminations/',
+  '/circuits/virtual-circuit-terminations/',
 ];
 
 /** Returns the object types that the netbox-proxbox plugin adds to NetBox. */

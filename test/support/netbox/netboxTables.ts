@@ -145,6 +145,8 @@ export class NetBoxTables implements TableView {
         if (isAssigned || names.some(([, { isRequired }]) => isRequired === true))
           this.#removeOne(otherPath, Number(row.id));
         else for (const [name] of names) row[name] = null;
+        for (const [name, { to }] of Object.entries(fields))
+          if (to === path && Array.isArray(row[name])) row[name] = row[name].filter((other) => other !== id);
       }
   }
 
@@ -260,6 +262,8 @@ export class NetBoxTables implements TableView {
     for (const [name, fieldSchema] of Object.entries(netboxFields[path] ?? {})) {
       const value = row[name];
       if (fieldSchema.type === 'choice' && value != null) serialized[name] = { value, label: String(value) };
+      else if (fieldSchema.type === 'list' && fieldSchema.to !== undefined)
+        serialized[name] = ((value ?? []) as number[]).map((id) => ({ id }));
       else if (fieldSchema.type === 'relation' && value != null) {
         const target = this.get(fieldSchema.to ?? '', value);
         serialized[name] = {

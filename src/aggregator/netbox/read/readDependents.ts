@@ -1,106 +1,148 @@
 import { isRecord } from '../../../base/parseJson.ts';
 import { plainText } from '../../../base/text.ts';
-import type { ActualObjects } from '../../../netbox/actual.ts';
+import { type ActualObjects, toWritableValue } from '../../../netbox/actual.ts';
+import { isSyncTag } from '../../../netbox/desired/sharedObjects.ts';
 import { objectTypes } from '../../../netbox/kinds.ts';
+import { isBlank } from '../../../netbox/reconcile/ownership.ts';
 import { type NetBoxClient, NetBoxRejectionError } from '../netboxClient.ts';
 import { dependentMessages } from '../netboxSyncMessages.ts';
 import { queryChunks } from './queryChunks.ts';
 
-/** Reads the NetBox objects that a deletion would cascade to. */
+/** Reads the NetBox objects that a deletion would delete or unlink. */
 
-type OwnerKind = 'vm' | 'vmInterface' | 'deviceInterface' | 'ipAddress';
+type OwnerKind = 'vm' | 'disk' | 'vmInterface' | 'deviceInterface' | 'ipAddress';
+type Row = Readonly<Record<string, unknown>>;
 
 /** IDs of objects that may be deleted, by kind. */
 export type DeletionCandidates = Readonly<Record<OwnerKind, readonly number[]>>;
 
-/**
- * Objects that NetBox deletes with their owner. `relation` is the prefix of the fields that hold the owner's type and
- * ID.
- */
-const dependentKinds: readonly {
-  path: string;
-  noun: string;
-  relation: string;
-  owners: readonly OwnerKind[];
-}[] = [
-  { path: '/ipam/services/', noun: dependentMessages.service(), relation: 'parent_object', owners: ['vm'] },
-  {
-    path: '/extras/journal-entries/',
-    noun: dependentMessages.journalEntry(),
-    relation: 'assigned_object',
-    owners: ['vm', 'vmInterface', 'deviceInterface', 'ipAddress'],
-  },
-  {
-    path: '/tenancy/contact-assignments/',
-    noun: dependentMessages.contactAssignment(),
-    relation: 'object',
-    owners: ['vm', 'ipAddress'],
-  },
-  {
-    path: '/dcim/inventory-items/',
-    noun: dependentMessages.inventoryItem(),
-    relation: 'component',
-    owners: ['deviceInterface'],
-  },
-  { path: '/extras/image-attachments/', noun: dependentMessages.image(), relation: 'object', owners: ['vm'] },
-  {
-    path: '/ipam/fhrp-group-assignments/',
-    noun: dependentMessages.fhrpGroupAssignment(),
-    relation: 'interface',
-    owners: ['vmInterface', 'deviceInterface'],
-  },
-  {
-    path: '/vpn/tunnel-terminations/',
-    noun: dependentMessages.tunnelTermination(),
-    relation: 'termination',
-    owners: ['vmInterface', 'deviceInterface'],
-  },
-  {
-    path: '/vpn/l2vpn-terminations/',
-    noun: dependentMessages.l2vpnTermination(),
-    relation: 'assigned_object',
-    owners: ['vmInterface', 'deviceInterface'],
-  },
-];
+/** How a dependent object refers to its owner. */
+interface Reference {
+  readonly filter: string;
+  /** The field that holds the owner's ID, or a list of IDs. */
+  readonly idField: string;
+  /** The field that holds the owner's type, if there can be several. */
+  readonly typeField?: string;
+  readonly owners: readonly OwnerKind[];
+}
 
-/** Reads the services, journal entries and other objects that deleting these objects would delete too. */
+interface DependentKind extends Reference {
+  readonly path: string;
+  readonly noun: string;
+  /** For a kind that the sync creates too: the fields that only a user fills. */
+  readonly userFields?: readonly string[];
+}
+
+function generic(prefix: string, ...owners: OwnerKind[]): Reference {
+  return { filter: `${prefix}_id`, idField: `${prefix}_id`, typeField: `${prefix}_type`, owners };
+}
+
+function direct(idField: string, owner: OwnerKind, filter = `${idField}_id`): Reference {
+  return { filter, idField, owners: [owner] };
+}
+
+function dependentKind(path: string, noun: string, ...references: Reference[]): DependentKind[] {
+  return references.map((reference) => ({ path, noun, ...reference }));
+}
+
+const nicKinds = ['vmInterface', 'deviceInterface'] as const;
+
+const dependentKinds: readonly DependentKind[] = [
+  dependentKind(
+    '/ipam/services/',
+    dependentMessages.service(),
+    generic('parent_object', 'vm'),
+    direct('ipaddresses', 'ipAddress', 'ip_address_id'),
+  ),
+  dependentKind(
+    '/extras/journal-entries/',
+    dependentMessages.journalEntry(),
+    generic('assigned_object', 'vm', 'disk', 'ipAddress', ...nicKinds),
+  ),
+  dependentKind(
+    '/tenancy/contact-assignments/',
+    dependentMessages.contactAssignment(),
+    generic('object', 'vm', 'ipAddress'),
+  ),
+  dependentKind(
+    '/dcim/inventory-items/',
+    dependentMessages.inventoryItem(),
+    generic('component', 'deviceInterface'),
+  ),
+  dependentKind('/extras/image-attachments/', dependentMessages.image(), generic('object', 'vm')),
+  dependentKind(
+    '/ipam/fhrp-group-assignments/',
+    dependentMessages.fhrpGroupAssignment(),
+    generic('interface', ...nicKinds),
+  ),
+  dependentKind(
+    '/vpn/tunnel-terminations/',
+    dependentMessages.tunnelTermination(),
+    generic('termination', ...nicKinds),
+    direct('outside_ip', 'ipAddress'),
+  ),
+  dependentKind(
+    '/vpn/l2vpn-terminations/',
+    dependentMessages.l2vpnTermination(),
+    generic('assigned_object', ...nicKinds),
+  ),
+  dependentKind(
+    '/circuits/virtual-circuit-terminations/',
+    dependentMessages.circuitTermination(),
+    direct('interface', 'deviceInterface'),
+  ),
+  dependentKind('/dcim/devices/', dependentMessages.outOfBandAddress(), direct('oob_ip', 'ipAddress')),
+  {
+    path: '/dcim/mac-addresses/',
+    noun: dependentMessages.macAddress(),
+    ...generic('assigned_object', 'vmInterface'),
+    userFields: ['description', 'comments', 'owner', 'tags'],
+  },
+].flat();
+
+/**
+ * Reads the services, journal entries and other objects that deleting these objects would delete or unlink. A kind
+ * that the token cannot list is recorded on each object that could have one.
+ */
 export async function readDependents(
   client: NetBoxClient,
   actual: ActualObjects,
   candidates: DeletionCandidates,
 ): Promise<void> {
   await Promise.all(
-    dependentKinds.map(async ({ path, noun, relation, owners }) => {
-      const type = `${relation}_type`;
-      const id = `${relation}_id`;
+    dependentKinds.map(async ({ path, noun, filter, idField, typeField, owners, userFields }) => {
       const ids = [...new Set(owners.flatMap((kind) => candidates[kind]))];
+      const fields = ['id', 'display', idField, typeField ?? [], userFields ?? []].flat().join();
       try {
         const pages = await Promise.all(
-          queryChunks(id, ids).map((chunk) =>
-            client.list(path, [['fields', `id,display,${type},${id}`], ...chunk]),
-          ),
+          queryChunks(filter, ids).map((chunk) => client.list(path, [['fields', fields], ...chunk])),
         );
-        // Check each row, because NetBox ignores unknown filters and IDs repeat across types.
-        for (const row of new Map(
+        const rows = new Map(
           pages
             .flat()
             .filter(isRecord)
-            .map((candidate) => [candidate.id, candidate]),
-        ).values()) {
+            .map((row) => [row.id, row]),
+        );
+        for (const row of rows.values()) {
+          if (userFields?.some((field) => hasUserValue(row, field)) === false) continue;
+          // Check each row, because NetBox ignores unknown filters and IDs repeat across types.
           const kind = owners.find(
-            (owner) => objectTypes[owner] === row[type] && candidates[owner].includes(Number(row[id])),
+            (owner) => typeField === undefined || objectTypes[owner] === row[typeField],
           );
-          if (kind !== undefined)
-            actual.addDependent(
-              kind,
-              Number(row[id]),
-              `${noun} ${plainText(String(row.display ?? row.id), 80)}`,
-            );
+          for (const id of [toWritableValue(row[idField])].flat().map(Number))
+            if (kind !== undefined && candidates[kind].includes(id))
+              actual.addDependent(kind, id, `${noun} ${plainText(String(row.display ?? row.id), 80)}`);
         }
       } catch (error) {
         if (!(error instanceof NetBoxRejectionError)) throw error;
-        actual.unreadableDependents.add(noun);
+        for (const kind of owners) for (const id of candidates[kind]) actual.addUnlistedKind(kind, id, noun);
       }
     }),
   );
+}
+
+function hasUserValue(row: Row, field: string): boolean {
+  return [row[field]]
+    .flat()
+    .some((value) => !isBlank(value) && !(isRecord(value) && isSyncTag(String(value.slug))));
 }

@@ -405,13 +405,14 @@ export async function readDeletionCascade(
         (change) => change.kind === kind && (change.action === 'remove' || change.fields.some(isRenumbering)),
       )
       .flatMap(({ id }) => id ?? []);
-  const nics = [
-    ...removedIds('vmInterface'),
+  const partIds = (kind: 'disk' | 'vmInterface'): number[] => [
+    ...removedIds(kind),
     ...actual
-      .all('vmInterface')
-      .filter((nic) => vms.includes(Number(fieldOf(nic, 'virtual_machine'))))
+      .all(kind)
+      .filter((part) => vms.includes(Number(fieldOf(part, 'virtual_machine'))))
       .map(({ id }) => id),
   ];
+  const nics = partIds('vmInterface');
   const nodeNics = removedIds('deviceInterface');
   const addressesByNodeNic = addressesByInterface(actual, 'deviceInterface');
   const addressesByNic = addressesByInterface(actual);
@@ -420,13 +421,15 @@ export async function readDeletionCascade(
     ...nodeNics.flatMap((nic) => addressesByNodeNic.get(nic)).map(({ id }) => id),
     ...nics.flatMap((nic) => addressesByNic.get(nic)).map(({ id }) => id),
   ];
-  await readDependents(client, actual, {
+  const candidates = {
     vm: vms,
+    disk: partIds('disk'),
     vmInterface: nics,
     deviceInterface: nodeNics,
     ipAddress: addresses,
-  });
-  return vms.length + nics.length + nodeNics.length + addresses.length > 0;
+  };
+  await readDependents(client, actual, candidates);
+  return Object.values(candidates).some(({ length }) => length > 0);
 }
 
 function desiredSlugs(kind: NetBoxKind, desired: DesiredObjects): string[] {
