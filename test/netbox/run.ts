@@ -19,6 +19,7 @@ const files = [
   'vlans',
   'ownership',
   'dependents',
+  'overwriteFlags',
   'takeover',
   'nodeNetwork',
   'namesAndTags',

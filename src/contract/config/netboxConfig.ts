@@ -10,30 +10,30 @@ import { tlsFields } from './tlsFields.ts';
  * settings.
  */
 const overwriteSchema = lazyStrictObject(() => ({
-  device_role: z.boolean().default(true).describe('Role of devices.'),
-  device_type: z.boolean().default(true).describe('Type of devices.'),
+  device_role: z.boolean().optional().describe('Role of devices.'),
+  device_type: z.boolean().optional().describe('Type of devices.'),
   device_tags: z.boolean().default(true).describe('Tags of devices.'),
-  device_status: z.boolean().default(true).describe('Status of devices.'),
-  device_description: z.boolean().default(true).describe('Description of devices.'),
-  vm_role: z.boolean().default(true).describe('Role of virtual machines.'),
-  vm_type: z.boolean().default(true).describe('Type of virtual machines.'),
+  device_status: z.boolean().optional().describe('Status of devices.'),
+  device_description: z.boolean().optional().describe('Description of devices.'),
+  vm_role: z.boolean().optional().describe('Role of virtual machines.'),
+  vm_type: z.boolean().optional().describe('Type of virtual machines.'),
   vm_platform: z.boolean().default(false).describe('Platform of virtual machines.'),
   vm_tags: z.boolean().default(true).describe('Tags of virtual machines.'),
   vm_proxmox_tags: z.boolean().default(true).describe('If off, Proxmox tags are not synced at all.'),
-  vm_description: z.boolean().default(true).describe('Description and comments of virtual machines.'),
+  vm_description: z.boolean().optional().describe('Description and comments of virtual machines.'),
   vm_cloudinit: z.boolean().default(true).describe("The plugin's cloud-init record."),
   vm_custom_fields: z.boolean().default(true).describe("The descriptive fields of a VM's sync state."),
   cluster_tags: z.boolean().default(true).describe('Tags of clusters.'),
-  cluster_description: z.boolean().default(true).describe('Description of clusters.'),
+  cluster_description: z.boolean().optional().describe('Description of clusters.'),
   node_interface_tags: z.boolean().default(true).describe('Tags of node interfaces.'),
   storage_tags: z.boolean().default(true).describe('Tags of storages.'),
   vm_interface_tags: z.boolean().default(true).describe('Tags of VM interfaces.'),
   vm_interface_custom_fields: z.boolean().default(true).describe("The plugin's record of a NIC's bridge."),
-  ip_status: z.boolean().default(true).describe('Status of IP addresses.'),
+  ip_status: z.boolean().optional().describe('Status of IP addresses.'),
   ip_tags: z.boolean().default(true).describe('Tags of IP addresses.'),
-  ip_address_dns_name: z.boolean().default(true).describe('DNS name of IP addresses.'),
+  ip_address_dns_name: z.boolean().optional().describe('DNS name of IP addresses.'),
 }));
-/** These flags apply to existing objects. A new object always gets all fields. */
+/** These flags apply to existing objects. Without its flag, a field follows Proxmox until a user edits it. */
 export type OverwriteFlags = z.infer<typeof overwriteSchema>;
 
 /** The NetBox connection and sync settings. Exactly one of `token` and `tokenEnv` is required. */
@@ -89,7 +89,9 @@ export const netboxConfigSchema = z
     includeTemplates: z.boolean().default(true).describe('Whether templates become virtual machines.'),
     overwrite: overwriteSchema
       .prefault({})
-      .describe('The fields of existing objects that the sync overwrites. A new object gets all fields.'),
+      .describe(
+        "`true` overwrites a user's edit of the field, and `false` sets it only on new objects. Without a value, it follows Proxmox until it is edited.",
+      ),
     branch: z
       .string()
       .trim()

@@ -60,10 +60,10 @@ export function addAddress(
       address: ownedUntilEditedField(address.toLowerCase()),
       assigned_object_type: authoritativeField(desired.ownerType),
       assigned_object_id: authoritativeField(owner),
-      status: overwritableField(overwrite?.ip_status === true, 'active'),
+      status: overwritableField(overwrite !== null && overwrite.ip_status, 'active'),
       ...(dnsName === null
         ? {}
-        : { dns_name: overwritableField(overwrite?.ip_address_dns_name === true, dnsName) }),
+        : { dns_name: overwritableField(overwrite !== null && overwrite.ip_address_dns_name, dnsName) }),
     },
   });
   return { ref, host, isV6: host.includes(':') };

@@ -166,7 +166,10 @@ function addNode(
       status:
         node.online === null
           ? createOnlyField('offline')
-          : overwritableField(overwrite.device_status, node.online ? 'active' : 'offline'),
+          : {
+              ...overwritableField(overwrite.device_status, node.online ? 'active' : 'offline'),
+              defaultValue: 'active',
+            },
       description: overwritableField(overwrite.device_description, `Proxmox node ${node.name}`),
       ...(primaryAddress === undefined
         ? {}

@@ -202,8 +202,12 @@ export function createOnlyField(value: FieldValue): DesiredField {
   return { value, updatePolicy: 'once', isAuthoritative: false };
 }
 
-/** Returns a field that is updated if its overwrite flag is on and the sync created the object. */
-export function overwritableField(shouldOverwrite: boolean, value: FieldValue): DesiredField {
+/**
+ * Returns a field that follows its overwrite flag on the objects that the sync created. Without a flag, it is updated
+ * until a user changes it.
+ */
+export function overwritableField(shouldOverwrite: boolean | undefined, value: FieldValue): DesiredField {
+  if (shouldOverwrite === undefined) return ownedUntilEditedField(value);
   return { value, updatePolicy: shouldOverwrite ? 'always' : 'once', isAuthoritative: false };
 }
 

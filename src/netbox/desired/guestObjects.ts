@@ -123,7 +123,7 @@ function typeAndRole(
     virtual_machine_type: overwritableField(overwrite.vm_type, shared.vmType(kind)),
     ...(role === null
       ? {}
-      : { role: overwrite.vm_role ? ownedUntilEditedField(role) : createOnlyField(role) }),
+      : { role: overwrite.vm_role === false ? createOnlyField(role) : ownedUntilEditedField(role) }),
   };
 }
 
@@ -144,7 +144,7 @@ function megabytes(bytes: number): number {
 function configFields(
   guest: Guest,
   parts: GuestParts,
-  shouldOverwrite: boolean,
+  shouldOverwrite: boolean | undefined,
 ): Record<string, DesiredField> {
   const { title, fullText } = notesOf(parts.notes);
   return {
@@ -154,7 +154,7 @@ function configFields(
       title === '' ? placeholderDescription(guest.node) : title,
     ),
     comments:
-      shouldOverwrite || fullText === null
+      shouldOverwrite !== false || fullText === null
         ? ownedUntilEditedField(fullText ?? '')
         : createOnlyField(fullText),
   };

@@ -52,7 +52,8 @@ function canBeRenumbered(previous: ActualObject, { fields }: DesiredObject): boo
     textOf(previous, 'address').includes(':') === String(fields.address?.value).includes(':') &&
     ['status', 'dns_name'].every(
       (name) =>
-        fields[name]?.updatePolicy === 'always' || textOf(previous, name) === (fields[name]?.value ?? ''),
+        (fields[name]?.updatePolicy ?? 'once') !== 'once' ||
+        textOf(previous, name) === (fields[name]?.value ?? ''),
     )
   );
 }

@@ -8,7 +8,7 @@ import {
   sourceInfoOf,
   textOf,
 } from '../actual.ts';
-import { notesOf } from '../desired/notes.ts';
+import { isPlaceholderDescription, notesOf } from '../desired/notes.ts';
 import { legacyVlanField, sourceInfoField } from '../desired/sharedObjects.ts';
 import { slugOf } from '../slug.ts';
 import type { Ownership } from './ownershipRecord.ts';
@@ -48,9 +48,12 @@ function inferSyncedValues(object: ActualObject, dnsNames: ReadonlySet<unknown>)
       const description = textOf(object, 'description');
       return {
         ...ownedField('comments', (text) => comments === true && notesOf(text).title === description),
+        ...ownedField('description', isPlaceholderDescription),
         ...(typeof role === 'number' ? { role } : {}),
       };
     }
+    case 'device':
+      return ownedField('status', (status) => status === 'offline');
     case 'disk':
       // proxbox-api also writes CD-ROM and cloud-init drives as disks.
       return ownedField('description', (text) =>

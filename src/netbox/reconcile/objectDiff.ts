@@ -31,7 +31,7 @@ import { netboxFindingMessages } from '../netboxFindingMessages.ts';
 import { slugOf } from '../slug.ts';
 import { valueText } from '../valueText.ts';
 import { isReassigned } from './movedAddresses.ts';
-import { isBlank, mayWrite, needsFingerprint } from './ownership.ts';
+import { isBlank, isRegained, mayWrite, needsFingerprint } from './ownership.ts';
 import type { Ownership } from './ownershipRecord.ts';
 import type { Change, FieldChange, ValueToWrite } from './plan.ts';
 import { takeOver } from './takeover.ts';
@@ -125,11 +125,15 @@ export class ObjectDiff {
       ...writable.map(([name, { value }]) => this.#fieldChange(object, name, fieldOf(actual, name), value)),
       ...tags.changes,
     ];
-    const record = this.#buildOwnership(object, ownership, writable, tags.ownedTagKeys);
-    // The ownership record is written by itself only for a takeover, or a new origin, UUID or attempted address. Other
-    // differences are saved with the next change, so that an upgrade causes no writes.
+    const regained = Object.entries(object.fields).filter(([name, field]) =>
+      isRegained(ownership, actual, name, field),
+    );
+    const record = this.#buildOwnership(object, ownership, [...writable, ...regained], tags.ownedTagKeys);
+    // The ownership record is written by itself only for a takeover, a regained field, or a new origin, UUID or attempted
+    // address. Other differences are saved with the next change, so that an upgrade causes no writes.
     const needsSeparateWrite =
       mustSave ||
+      regained.some(([name]) => Object.hasOwn(before.fields, name)) ||
       record.origin !== before.origin ||
       (before.uuid !== undefined && record.uuid !== before.uuid) ||
       record.attempted?.some((host) => before.attempted?.includes(host) !== true) === true;

@@ -89,6 +89,26 @@ export function mayWrite(
 }
 
 /**
+ * Whether a field that the sync does not own has Proxmox's value, as after a merged branch. It then follows Proxmox
+ * again.
+ */
+export function isRegained(
+  ownership: Ownership,
+  object: ActualObject,
+  name: string,
+  { value, updatePolicy, isAuthoritative }: DesiredField,
+): boolean {
+  return (
+    updatePolicy === 'ifOwned' &&
+    !isAuthoritative &&
+    (ownership.origin === 'created' || Object.hasOwn(ownership.fields, name)) &&
+    !isBlank(value) &&
+    value === fieldOf(object, name) &&
+    !ownsField(ownership, object, name)
+  );
+}
+
+/**
  * Whether to store a fingerprint of a written value, so that later edits by users can be detected. Authoritative fields
  * that the sync always overwrites need none.
  */

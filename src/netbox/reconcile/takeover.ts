@@ -2,6 +2,7 @@ import { isRecord } from '../../base/parseJson.ts';
 import { type ActualObject, customValuesOf, fieldOf, sourceInfoOf, textOf } from '../actual.ts';
 import { type DesiredObject, type DesiredObjects, isRef } from '../desired/desired.ts';
 import { desiredVlan, vidOf } from '../desired/interfaceVlans.ts';
+import { isPlaceholderDescription } from '../desired/notes.ts';
 import { isSyncTag, legacyVlanField } from '../desired/sharedObjects.ts';
 import { keyToName } from '../matching/match.ts';
 import type { MatchResults } from '../matching/matchResults.ts';
@@ -71,12 +72,12 @@ function takeOverVm(
   for (const [name, { value, updatePolicy }] of Object.entries(vm.fields)) {
     const current = fieldOf(actual, name);
     if (updatePolicy !== 'ifOwned' || isRef(value) || isBlank(current) || name in fields) continue;
-    if (fingerprintOf(current) === fingerprintOf(value)) {
+    if (fingerprintOf(current) === fingerprintOf(value) || isPlaceholderDescription(String(current))) {
       fields[name] = fingerprintOf(current);
       hasNewValues = true;
     } else kept.push(name);
   }
-  if (vm.fields.description !== undefined) fields.description = fingerprintOf(vm.fields.description.value);
+  if (vm.fields.description !== undefined) fields.description ??= fingerprintOf(vm.fields.description.value);
   const tags = new Set(before.tags);
   for (const tag of vm.omitsProxmoxTags === true ? [] : [actual.row.tags].flat().filter(isRecord)) {
     if (isSyncTag(String(tag.slug))) continue;

@@ -60,7 +60,6 @@ export class RandomHistory {
   constructor(netbox: NetBoxUnderTest, random: () => number) {
     this.#netbox = netbox;
     this.#random = random;
-    // The sync owns a field whose overwrite flag is on, so users edit such fields only when the flags are off.
     this.#options =
       random() < 0.5
         ? {}
@@ -201,7 +200,6 @@ export class RandomHistory {
   async #editNetBox(): Promise<void> {
     const netbox = this.#netbox;
     const text = `manual ${this.#next()}`;
-    const flagsAreOff = this.#options.overwrite !== undefined;
     const edit = async (path: string, choices: readonly Row[]): Promise<void> => {
       const row = this.#pick(await netbox.all(path));
       const fields = this.#pick(choices) ?? {};
@@ -213,7 +211,7 @@ export class RandomHistory {
     const vm = this.#pick(await netbox.all(paths.vms));
     const vmId = Number(vm?.id);
     const edits = [
-      () => edit(paths.vms, [{ comments: text }, ...(flagsAreOff ? [{ description: text }] : [])]),
+      () => edit(paths.vms, [{ comments: text }, { description: text }]),
       async () => edit(paths.vms, [{ tenant: await putNamed(netbox, paths.tenants, 'Acme') }]),
       () => edit(paths.disks, [{ description: text }]),
       () => edit(paths.interfaces, [{ description: text }, { mtu: 9000 }]),
@@ -221,7 +219,8 @@ export class RandomHistory {
         edit(paths.addresses, [
           { description: text },
           { comments: text },
-          ...(flagsAreOff ? [{ dns_name: 'www.example.net' }, { status: 'dhcp' }] : []),
+          { dns_name: 'www.example.net' },
+          { status: 'dhcp' },
         ]),
       async () => {
         const address = this.#address().replace('/24', '');

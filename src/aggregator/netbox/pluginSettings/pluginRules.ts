@@ -124,7 +124,8 @@ async function applyMetadata(
       else if (!existing.has(`${field}:${id}`))
         errorMessages.push(pluginRuleMessages.idNotFound({ field, id }));
       else {
-        const updatePolicy = target.flag === undefined || overwrite[target.flag] ? 'ifOwned' : 'once';
+        const updatePolicy =
+          target.flag === undefined || overwrite[target.flag] !== false ? 'ifOwned' : 'once';
         desired.setFields(vm.key, { [field]: { value: id, updatePolicy, isAuthoritative: true } });
       }
     }

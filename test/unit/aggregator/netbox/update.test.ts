@@ -99,7 +99,7 @@ for (const [target, start] of netboxTargets())
       assert.equal(choiceOf((await netbox.getByName(vms, 'guest-101')).status), 'offline');
     });
 
-    it("keeps users' names, tags and comments, and their descriptions if overwriting is off", async () => {
+    it("keeps users' names, tags and comments, and their descriptions unless overwriting is on", async () => {
       const fleet = fleetOf({ guests: { 101: { name: 'web' } } });
       await update(netbox, fleet);
       const tag = await netbox.put('/extras/tags/', { name: 'Billing', slug: 'billing' });
@@ -111,10 +111,10 @@ for (const [target, start] of netboxTargets())
         tags: [...(tags as { id: number }[]).map((entry) => entry.id), tag],
       });
 
-      const kept = await update(netbox, fleet, { overwrite: { vm_description: false } });
+      const kept = await update(netbox, fleet);
       assert.deepEqual(kept.plan.changes, []);
 
-      await update(netbox, fleet);
+      await update(netbox, fleet, { overwrite: { vm_description: true } });
       const shop = await netbox.getByName(vms, 'shop');
       assert.equal(shop.comments, 'ask Ada first');
       assert.equal(shop.description, 'Synced from Proxmox node pve1');
