@@ -8,7 +8,7 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   noPluginEndpoint:
     "The plugin has no Proxmox endpoint for this cluster, so the plugin's records were skipped.",
   settingsUnreadable:
-    "The plugin's settings cannot be read, so its device name template and default roles were not applied. {reason}",
+    "The plugin's settings cannot be read, so its sync modes, overwrite flags, device name template and default roles were not applied. {reason}",
   siteUndecided:
     'The cluster was not created because its site depends on device matches that have not been confirmed. Confirm or reject all of the matches in a single sync.',
   allObjectsOfKind: 'All {kind} objects',
@@ -90,17 +90,13 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
 export const pluginSettingMessages = defineMessages('pluginSetting', {
   label: 'Plugin setting',
   unsupported: '{name} is not supported. {behavior}',
-  bootstrapOnly: '{name} is set to bootstrap_only, which is not supported. These objects are always synced.',
   interfaceNames: 'Interfaces keep their Proxmox names.',
   linkLocal: 'Link-local addresses are always skipped.',
   primaryIp:
     "Both primary addresses are set, and NetBox's PREFER_IPV4 setting determines which one is preferred.",
   missingObjects: 'Missing roles, types, tags and custom fields are always created.',
   sdn: 'SDN is not synced.',
-  deviceState: 'The sync state of devices is always updated.',
-  clusterState: 'The sync state of clusters is always updated.',
-  interfaceState: 'Hardware discovery always updates the sync state of interfaces.',
-  firewall: "Use a firewall to limit the aggregator's connections.",
+  vlans: 'Existing VLANs are never changed.',
   cloud: 'Cloud provisioning is not available.',
   tuning: 'This setting applies only to proxbox-api and has no effect on the aggregator.',
 });

@@ -1,6 +1,6 @@
 import type { Message } from '../base/messageCatalog.ts';
 import { isRecord } from '../base/parseJson.ts';
-import { syncModes } from '../contract/plugin/stageRoutes.ts';
+import { type AddressPolicy, addressPolicyFields, toAddressPolicy } from './addressPolicy.ts';
 import { pluginSettingMessages } from './netboxFindingMessages.ts';
 
 /** Derives the optional sync features of an endpoint from the NetBox plugin's settings. */
@@ -22,6 +22,7 @@ export interface PluginFeatures {
   readonly parsesMetadata: boolean;
   readonly discoversHardware: boolean;
   readonly discoversMacs: boolean;
+  readonly addressPolicy: AddressPolicy;
   /** One warning for each unsupported setting that differs from its default. */
   readonly unsupported: readonly Message[];
 }
@@ -37,11 +38,7 @@ const unsupportedSettings: Readonly<Record<string, readonly [value: unknown, beh
   ensure_netbox_objects: [true, pluginSettingMessages.missingObjects()],
   sync_mode_sdn: ['disabled', pluginSettingMessages.sdn()],
   sync_mode_sdn_bgp: ['disabled', pluginSettingMessages.sdn()],
-  overwrite_device_custom_fields: [true, pluginSettingMessages.deviceState()],
-  overwrite_cluster_custom_fields: [true, pluginSettingMessages.clusterState()],
-  overwrite_node_interface_custom_fields: [true, pluginSettingMessages.interfaceState()],
-  allow_private_ips: [true, pluginSettingMessages.firewall()],
-  explicitly_blocked_ip_ranges: ['', pluginSettingMessages.firewall()],
+  overwrite_vlan: [false, pluginSettingMessages.vlans()],
   cloud_network_lock_enabled: [false, pluginSettingMessages.cloud()],
 };
 
@@ -49,6 +46,7 @@ const unsupportedSettings: Readonly<Record<string, readonly [value: unknown, beh
 const tuningDefaults: Row = {
   proxbox_fetch_max_concurrency: 8,
   proxmox_fetch_concurrency: 8,
+  session_acquire_concurrency: 8,
   proxmox_timeout: 5,
   proxmox_max_retries: 0,
   proxmox_retry_backoff: 0.5,
@@ -79,15 +77,12 @@ const tuningDefaults: Row = {
   ceph_run_lease_seconds: 360,
 };
 
-const modes = Object.keys(syncModes.shape);
-
 /** Fields of the plugin's settings that an endpoint can override. */
 export const endpointFeatureFields: readonly string[] = [
   'enable_tenant_name_regex',
   'tenant_name_regex_rules',
   'enable_tenant_tag_assignment',
   'enable_tenant_from_cluster',
-  ...modes,
   ...Object.keys(unsupportedSettings).filter((name) => /^(sync_mode|overwrite)_/.test(name)),
 ];
 
@@ -97,6 +92,7 @@ export const featureFields: readonly string[] = [
   'parse_description_metadata',
   'hardware_discovery_enabled',
   'hardware_discovery_sync_nic_macs',
+  ...addressPolicyFields,
   ...Object.keys(unsupportedSettings),
   ...Object.keys(tuningDefaults),
 ];
@@ -132,13 +128,11 @@ export function featuresOf(endpoint: Row, globalSettings: Row): PluginFeatures {
     parsesMetadata: setting('parse_description_metadata') === true,
     discoversHardware: setting('hardware_discovery_enabled') === true,
     discoversMacs: setting('hardware_discovery_sync_nic_macs') === true,
+    addressPolicy: toAddressPolicy(globalSettings),
     unsupported: [
       ...Object.entries(unsupportedSettings).flatMap(([name, [defaultValue, behavior]]) =>
         differs(name, defaultValue) ? pluginSettingMessages.unsupported.message({ name, behavior }) : [],
       ),
-      ...modes
-        .filter((name) => setting(name) === 'bootstrap_only')
-        .map((name) => pluginSettingMessages.bootstrapOnly.message({ name })),
       ...changedSettings.map((name) =>
         pluginSettingMessages.unsupported.message({ name, behavior: pluginSettingMessages.tuning() }),
       ),

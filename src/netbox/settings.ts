@@ -3,11 +3,18 @@ import type { PluginFeatures } from './pluginFeatures.ts';
 
 /** Types of the settings that control a NetBox sync. */
 
-/** The plugin's overwrite flags and sync modes for a cluster. */
+/** The plugin's sync modes by name, such as `sync_mode_mac`. A missing one means `always`. */
+export type SyncModes = Readonly<Record<string, string>>;
+
+/** The overwrite flags and sync modes that the plugin's settings or one of its requests specify. */
 export interface PluginSyncOptions {
   readonly overwrite: Partial<OverwriteFlags>;
-  /** Names of the disabled sync modes, such as `sync_mode_mac`. */
-  readonly disabledModes: readonly string[];
+  readonly modes: SyncModes;
+}
+
+/** The overwrite flags and sync modes that apply to a cluster. */
+export interface SyncOptions extends PluginSyncOptions {
+  readonly overwrite: OverwriteFlags;
 }
 
 /** IDs of the default roles by guest type. */
@@ -29,8 +36,7 @@ export interface PluginEndpoint {
   /** Whether the plugin's jobs may mark orphaned VMs. */
   readonly marksOrphans: boolean;
   readonly features?: PluginFeatures;
-  /** Omitted if the aggregator's configuration applies instead. */
-  readonly syncOptions?: PluginSyncOptions;
+  readonly syncOptions: SyncOptions;
 }
 
 /** The settings that the desired objects depend on. */
@@ -38,7 +44,9 @@ export interface NetBoxSettings
   extends Partial<Pick<NetBoxConfig, 'vrfs' | 'excludePrefixes' | 'includeTemplates'>> {
   /** The configured tenant's ID by cluster key, or an error message if the lookup failed. */
   readonly tenants?: ReadonlyMap<string, number | string>;
+  /** Like the modes, these apply to the clusters without an endpoint. */
   readonly overwrite: OverwriteFlags;
+  readonly modes?: SyncModes;
   /** Site slugs by cluster key. Other clusters get their endpoint's site, or else a default site. */
   readonly sites: ReadonlyMap<string, string>;
   /** Whether NetBox has VM types (4.6 and later). In earlier versions, the role holds the guest type. */

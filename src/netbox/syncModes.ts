@@ -1,10 +1,10 @@
-import { type StageQuery, syncModes } from '../contract/plugin/stageRoutes.ts';
 import { isRef } from './desired/desired.ts';
 import type { NetBoxKind } from './kinds.ts';
 import type { Change, NetBoxPlan } from './reconcile/plan.ts';
 import { withDependencies } from './selection.ts';
+import type { SyncModes } from './settings.ts';
 
-/** Removes the changes that the NetBox plugin's sync modes disable from a plan. */
+/** Applies the NetBox plugin's sync modes, which disable kinds of objects or protect the existing ones. */
 
 /** The sync modes that disable each kind of guest part, including the modes of its parent. */
 const modesByPartKind: Partial<Record<NetBoxKind, readonly string[]>> = {
@@ -24,27 +24,53 @@ const modesByRecordKind: Partial<Record<NetBoxKind, string>> = {
   pluginStorage: 'sync_mode_storage',
 };
 
-/** Returns the names of the sync modes that a request disables. */
-export function disabledSyncModes(query: StageQuery): string[] {
-  return Object.keys(syncModes.shape).filter((name) => query[name as keyof StageQuery] === 'disabled');
+const guestKinds: readonly NetBoxKind[] = ['vm', 'disk', 'cloudInit'];
+const nicKindsByMode = {
+  sync_mode_vm_interface: ['vmInterface'],
+  sync_mode_mac: ['macAddress'],
+  sync_mode_ip_address: ['ipAddress'],
+} as const;
+
+/** The kinds that each mode governs. A guest's sync state is not among them, because the plugin's buttons need its node. */
+const kindsByMode: Readonly<
+  Record<'cluster' | 'node' | 'vm' | 'template', Readonly<Record<string, readonly NetBoxKind[]>>>
+> = {
+  cluster: {
+    sync_mode_cluster: ['cluster', 'pluginCluster', 'clusterState'],
+    sync_mode_storage: ['pluginStorage'],
+  },
+  node: { sync_mode_node: ['device', 'deviceInterface', 'ipAddress', 'pluginNode', 'deviceState'] },
+  vm: { sync_mode_vm: guestKinds, ...nicKindsByMode },
+  template: { sync_mode_vm_template: guestKinds, ...nicKindsByMode },
+};
+
+/** Whether a mode forbids changing and deleting existing objects. */
+export function isProtectiveMode(mode: string | undefined): boolean {
+  return mode === 'bootstrap_only' || mode === 'disabled';
+}
+
+/** Returns the kinds of objects of a cluster, node or guest that must stay as they are once they exist. */
+export function protectedKinds(subject: keyof typeof kindsByMode, modes: SyncModes): NetBoxKind[] {
+  return Object.entries(kindsByMode[subject]).flatMap(([name, kinds]) =>
+    isProtectiveMode(modes[name]) ? kinds : [],
+  );
 }
 
 /**
  * Removes the disabled changes from a plan, along with references to objects that are then not created, and the tags
  * and types that only those changes need.
  *
- * @param disabledModesOf returns the disabled modes of a cluster
+ * @param modesOf returns the modes of a cluster
  * @param templates keys of the VMs (`vm:prod/900`) that are templates
  */
 export function withoutDisabledModes(
   plan: NetBoxPlan,
-  disabledModesOf: (cluster: string) => readonly string[],
+  modesOf: (cluster: string) => SyncModes,
   templates: ReadonlySet<string>,
 ): NetBoxPlan {
   const skipped = new Set(
     plan.changes.filter(
-      (change) =>
-        change.cluster !== null && isModeDisabled(change, disabledModesOf(change.cluster), templates),
+      (change) => change.cluster !== null && isModeDisabled(change, modesOf(change.cluster), templates),
     ),
   );
   if (skipped.size === 0) return plan;
@@ -70,12 +96,13 @@ export function withoutDisabledModes(
 
 function isModeDisabled(
   { kind, subject }: Change,
-  disabledModes: readonly string[],
+  modes: SyncModes,
   templates: ReadonlySet<string>,
 ): boolean {
+  const isDisabled = (name: string): boolean => modes[name] === 'disabled';
   if (subject?.startsWith('device:') === true)
-    return disabledModes.includes('sync_mode_node') || disabledModes.includes('sync_mode_cluster');
-  if (subject?.startsWith('vm:') !== true) return disabledModes.includes(modesByRecordKind[kind] ?? '');
+    return ['sync_mode_node', 'sync_mode_cluster'].some(isDisabled);
+  if (subject?.startsWith('vm:') !== true) return isDisabled(modesByRecordKind[kind] ?? '');
   const guestMode = templates.has(subject) ? 'sync_mode_vm_template' : 'sync_mode_vm';
-  return [guestMode, ...(modesByPartKind[kind] ?? [])].some((name) => disabledModes.includes(name));
+  return [guestMode, ...(modesByPartKind[kind] ?? [])].some(isDisabled);
 }

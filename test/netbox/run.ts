@@ -15,6 +15,7 @@ const files = [
   'pluginRecords',
   'pluginDefaults',
   'pluginRules',
+  'pluginProtections',
   'guestRecords',
   'vlans',
   'ownership',

@@ -51,7 +51,10 @@ export interface FleetAccess {
 
 export interface ComparisonOptions {
   readonly client: NetBoxClient;
-  readonly config: Pick<ResolvedNetBox, 'overwrite' | 'sites' | 'readsSyncOptions' | 'parsesMetadata'> &
+  readonly config: Pick<
+    ResolvedNetBox,
+    'overwrite' | 'sites' | 'followsPlugin' | 'requested' | 'parsesMetadata'
+  > &
     Partial<Pick<ResolvedNetBox, 'tenants' | 'vrfs' | 'mappings' | 'excludePrefixes' | 'includeTemplates'>>;
   /** Used only after NetBox has passed the version check. */
   readonly fleet: FleetAccess;
@@ -78,8 +81,6 @@ export interface Comparison {
   readonly unavailableClusters: readonly UnavailableCluster[];
   /** Each cluster's Proxmox endpoint in the plugin, where one was found. */
   readonly endpoints: ReadonlyMap<string, PluginEndpoint>;
-  /** Keys of the VMs (`vm:prod/900`) that are templates. */
-  readonly templates: ReadonlySet<string>;
   /** The NetBox version. */
   readonly version: string;
 }
@@ -94,9 +95,9 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   });
   const release = await readRelease(client);
   // Both sides are slow and mostly independent, so they are read in parallel.
-  const [allRecords, registeredEndpoints, tenants] = await allSettledOrThrow([
+  const [allRecords, { endpoints: registeredEndpoints, syncOptions }, tenants] = await allSettledOrThrow([
     fleet.refresh(),
-    readPluginEndpoints(client, actual, config.readsSyncOptions === true),
+    readPluginEndpoints(client, actual, config),
     readTenants(client, config.tenants ?? {}),
     readTagsAndCustomFields(client, actual, changed !== null),
   ]);
@@ -104,7 +105,7 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const records = changedSubjects === null ? allRecords : selectRecords(allRecords, changedSubjects);
   const { clusters } = records;
   const settings = {
-    overwrite: config.overwrite,
+    ...syncOptions,
     sites: new Map(Object.entries(config.sites)),
     tenants,
     vrfs: config.vrfs ?? {},
@@ -168,12 +169,11 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   return {
     plan: withoutDisabledModes(
       plan,
-      (key) => settings.endpoints?.get(key)?.syncOptions?.disabledModes ?? [],
+      (key) => (settings.endpoints?.get(key)?.syncOptions ?? settings).modes,
       templates,
     ),
     unavailableClusters,
     endpoints: settings.endpoints ?? new Map(),
-    templates,
     version: release.version,
   };
 }

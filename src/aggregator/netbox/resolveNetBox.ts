@@ -1,4 +1,5 @@
 import type { NetBoxConfig } from '../../contract/config/netboxConfig.ts';
+import type { PluginSyncOptions } from '../../netbox/settings.ts';
 
 /** Resolves the API token of the NetBox configuration. */
 
@@ -6,10 +7,12 @@ import type { NetBoxConfig } from '../../contract/config/netboxConfig.ts';
 export interface ResolvedNetBox extends Omit<NetBoxConfig, 'token' | 'tokenEnv'> {
   readonly token: string;
   /**
-   * True if this NetBox was registered by the plugin and is not in the configuration. The plugin's overwrite flags and
-   * sync modes then apply.
+   * True if the plugin's overwrite flags replace the configured ones, as for a NetBox that only the plugin registered.
+   * The sync then fails unless they can be read.
    */
-  readonly readsSyncOptions?: boolean;
+  readonly followsPlugin?: boolean;
+  /** The overwrite flags and sync modes that a request of the plugin specifies. */
+  readonly requested?: PluginSyncOptions | undefined;
   /** True when a plugin request enables `netbox-metadata` blocks in guests' notes. */
   readonly parsesMetadata?: boolean;
 }

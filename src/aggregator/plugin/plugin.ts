@@ -4,6 +4,7 @@ import type { Disposable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/logger.ts';
 import { isRecord } from '../../base/parseJson.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
+import type { AddressPolicy } from '../../netbox/addressPolicy.ts';
 import type { IntentService } from '../changes/workflows/intentService.ts';
 import type { FleetCollector } from '../collect/collector.ts';
 import type { PveClusterReader } from '../collect/endpoints/clusterReader.ts';
@@ -18,6 +19,7 @@ import { StoreReader, untilChanged } from '../store/changes/storeReader.ts';
 import type { Store } from '../store/store.ts';
 import { AddedClusters } from './addedClusters.ts';
 import type { BackendLog } from './backendLog.ts';
+import { readAddressPolicy } from './blockedAddresses.ts';
 import { GuestResolver } from './changes/guestResolver.ts';
 import { PluginChanges } from './changes/pluginChanges.ts';
 import { NetBoxDeletions } from './netboxDeletions.ts';
@@ -54,6 +56,8 @@ const refreshIntervalMs = 15_000;
 
 /** Timeout of a NetBox lookup during a plugin request. The plugin gives up after 30 seconds. */
 const lookupTimeoutMs = 20_000;
+/** The same during a registration, which the plugin's pages send while they may occupy all of NetBox's workers. */
+const registrationLookupTimeoutMs = 5_000;
 
 /** The services with which the aggregator acts as the NetBox plugin's backend. */
 export class Plugin implements Disposable {
@@ -83,6 +87,8 @@ export class Plugin implements Disposable {
       addedClusters: new AddedClusters({ clusters, vault, onSecret }),
       collector,
       clock,
+      logger: options.logger,
+      readAddressPolicy: () => this.#readAddressPolicy(),
       previousId: (name) => this.#previousId(name),
     });
     this.#reader = new StoreReader({
@@ -104,11 +110,7 @@ export class Plugin implements Disposable {
         registrations: await this.endpoints.registrations(),
         clusterOf: (key) => options.intent.clusterOf(key),
         isNetBoxConfigured: async () => this.netbox.isConfigured(await resolve()),
-        openNetBox: async () => {
-          const config = await resolve();
-          const callDeadlineMs = Math.min(config.callDeadlineMs, lookupTimeoutMs);
-          return openNetBox({ ...config, callDeadlineMs }, readFileSync);
-        },
+        openNetBox: async () => openForLookup(await resolve(), lookupTimeoutMs),
       });
     };
     this.changes = new PluginChanges({ intent: options.intent, openResolver, clock, logger: options.logger });
@@ -154,6 +156,12 @@ export class Plugin implements Disposable {
     }
   }
 
+  async #readAddressPolicy(): Promise<AddressPolicy> {
+    if ((await this.netbox.getRegistered()) === null) return [];
+    const client = openForLookup(await this.netbox.resolve(), registrationLookupTimeoutMs);
+    return readAddressPolicy(client).finally(() => client.dispose());
+  }
+
   /**
    * Returns the endpoint ID that a previous backend used. Returns `null` on any error, in which case the endpoint's
    * NetBox ID is used.
@@ -178,6 +186,10 @@ export class Plugin implements Disposable {
     this.stages.dispose();
     this.changes.dispose();
   }
+}
+
+function openForLookup(config: ResolvedNetBox, timeoutMs: number): NetBoxClient {
+  return openNetBox({ ...config, callDeadlineMs: Math.min(config.callDeadlineMs, timeoutMs) }, readFileSync);
 }
 
 /**

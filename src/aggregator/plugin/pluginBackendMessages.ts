@@ -4,6 +4,10 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 export const pluginBackendMessages = defineMessages('pluginBackend', {
   endpointNotFound: 'Endpoint {id} does not exist.',
   invalidAddress: '{name} has no valid domain or IP address.',
+  addressBlocked:
+    "{name} is not used, because the plugin's setting {setting} blocks {address}. Change that setting or the endpoint's address, and run Full Update.",
+  addressUnchecked:
+    "{name} cannot be registered, because its address could not be checked against the plugin's blocked ranges ({reason}). Make sure that the NetBox token can view the plugin's settings, and run Full Update.",
   clusterNotConfigured:
     '{name} cannot be registered because no cluster is configured at {address}, and storing credentials is turned off. Add the cluster to the aggregator configuration, or set netboxPlugin.encryptionKeyEnv.',
   credentialsRequired:

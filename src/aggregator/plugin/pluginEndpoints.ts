@@ -1,10 +1,12 @@
 import type { Clock } from '../../base/clock.ts';
 import { deepEqual } from '../../base/deepEqual.ts';
+import type { Logger } from '../../base/logger.ts';
 import { waitWithTimeout } from '../../base/waitWithTimeout.ts';
 import {
   type PluginProxmoxEndpoint,
   pluginProxmoxEndpointSchema,
 } from '../../contract/plugin/pluginEndpoints.ts';
+import type { AddressPolicy } from '../../netbox/addressPolicy.ts';
 import type { FleetCollector } from '../collect/collector.ts';
 import type { ClusterSet } from '../config/clusterSet.ts';
 import type { CredentialVault } from '../identity/credentialVault.ts';
@@ -13,8 +15,10 @@ import {
   type AddedClusters,
   decryptSecrets,
   getCredentialScope,
+  isActiveAddedCluster,
   resolveClusterKey,
 } from './addedClusters.ts';
+import { describeBlock } from './blockedAddresses.ts';
 import type { EndpointRegistration } from './changes/clusterLinks.ts';
 import { hostOf } from './endpointAddress.ts';
 import { pluginBackendMessages } from './pluginBackendMessages.ts';
@@ -31,6 +35,9 @@ export interface PluginEndpointsOptions {
   readonly addedClusters: AddedClusters;
   readonly collector: Pick<FleetCollector, 'ensureFresh' | 'refresh' | 'records'>;
   readonly clock: Clock;
+  readonly logger: Logger;
+  /** Reads the addresses that the plugin blocks. The policy is empty while no NetBox is registered. */
+  readonly readAddressPolicy: () => Promise<AddressPolicy>;
   /** Returns the ID that a previous backend used for a cluster, or `null` if there is none or it is unknown. */
   readonly previousId: (clusterName: string) => Promise<number | null>;
 }
@@ -112,6 +119,51 @@ export class PluginEndpoints {
         throw new RegistrationError(pluginBackendMessages.endpointNotFound({ id }), 'unknown');
       return this.#save(existing, submitted, registrant);
     });
+  }
+
+  /**
+   * Disables the endpoints that added a cluster at an address which the plugin now blocks. An endpoint that cannot be
+   * checked keeps its state, and the plugin's next registration enables one that is allowed again.
+   */
+  disableBlocked(registrant: RegistrationActor): Promise<void> {
+    const { store, logger, readAddressPolicy } = this.#options;
+    return this.#enqueue(async () => {
+      let policy: Promise<AddressPolicy> | undefined;
+      for (const record of (await this.list()).filter(isActiveAddedCluster)) {
+        policy ??= readAddressPolicy();
+        const reason = await this.#describeBlock(policy, record.fields).catch((error: unknown) => {
+          logger.warn("could not check an endpoint against the plugin's blocked ranges", {
+            cluster: record.cluster,
+            error,
+          });
+          return null;
+        });
+        if (reason === null) continue;
+        logger.warn('disabled an endpoint with a blocked address', { cluster: record.cluster, reason });
+        await store.save({ ...record, fields: { ...record.fields, enabled: false } }, registrant);
+        await this.list();
+      }
+    });
+  }
+
+  async #describeBlock(
+    policy: Promise<AddressPolicy>,
+    fields: PluginRecord['fields'],
+  ): Promise<string | null> {
+    const endpoint = pluginProxmoxEndpointSchema.parse(fields);
+    return describeBlock(await policy, endpoint.name, hostOf(endpoint) ?? '');
+  }
+
+  /** @throws RegistrationError unless the plugin's settings are known to allow the endpoint's address */
+  async #requireAllowed(fields: PluginProxmoxEndpoint): Promise<void> {
+    const reason = await this.#describeBlock(this.#options.readAddressPolicy(), fields).catch(
+      (error: Error) =>
+        pluginBackendMessages.addressUnchecked({
+          name: fields.name,
+          reason: error.message.replace(/\.$/, ''),
+        }),
+    );
+    if (reason !== null) throw new RegistrationError(reason);
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
@@ -209,6 +261,8 @@ export class PluginEndpoints {
       );
     if (secrets === null)
       throw new RegistrationError(pluginBackendMessages.credentialsRequired({ name: fields.name }));
+    if (fields.enabled !== false && !(isSameAddress && isActiveAddedCluster(existing)))
+      await this.#requireAllowed(fields);
     const isUnchanged =
       existing?.isAdded === true &&
       storedSecrets !== null &&

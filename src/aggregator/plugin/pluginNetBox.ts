@@ -90,7 +90,7 @@ export class PluginNetBoxRegistration {
       verifyTls: fields.verify_ssl !== false,
     });
     return {
-      config: { ...resolveNetBox(config, () => token ?? ''), readsSyncOptions: true },
+      config: { ...resolveNetBox(config, () => token ?? ''), followsPlugin: true },
       error: token === null ? pluginBackendMessages.tokenUnreadable({ url }) : null,
     };
   }

@@ -78,7 +78,11 @@ export function registerPluginRoutes(
     request: FastifyRequest,
   ) => {
     plugin.stages.startNewJob();
-    return mapRegistrationErrors(async () => toNetBoxRow(await netbox.save(body, auditActorOf(request))));
+    return mapRegistrationErrors(async () => {
+      const record = await netbox.save(body, auditActorOf(request));
+      await endpoints.disableBlocked(auditActorOf(request));
+      return toNetBoxRow(record);
+    });
   };
   registrar.route(pluginRoutes.registerNetBox, saveNetBox);
   registrar.route(pluginRoutes.updateNetBox, saveNetBox);

@@ -15,6 +15,10 @@ const overwriteSchema = lazyStrictObject(() => ({
   device_tags: z.boolean().default(true).describe('Tags of devices.'),
   device_status: z.boolean().optional().describe('Status of devices.'),
   device_description: z.boolean().optional().describe('Description of devices.'),
+  device_custom_fields: z
+    .boolean()
+    .default(true)
+    .describe("The descriptive fields of a device's sync state."),
   vm_role: z.boolean().optional().describe('Role of virtual machines.'),
   vm_type: z.boolean().optional().describe('Type of virtual machines.'),
   vm_platform: z.boolean().default(false).describe('Platform of virtual machines.'),
@@ -25,7 +29,12 @@ const overwriteSchema = lazyStrictObject(() => ({
   vm_custom_fields: z.boolean().default(true).describe("The descriptive fields of a VM's sync state."),
   cluster_tags: z.boolean().default(true).describe('Tags of clusters.'),
   cluster_description: z.boolean().optional().describe('Description of clusters.'),
+  cluster_custom_fields: z
+    .boolean()
+    .default(true)
+    .describe("The descriptive fields of a cluster's sync state."),
   node_interface_tags: z.boolean().default(true).describe('Tags of node interfaces.'),
+  node_interface_custom_fields: z.boolean().default(true).describe('The discovered link of node interfaces.'),
   storage_tags: z.boolean().default(true).describe('Tags of storages.'),
   vm_interface_tags: z.boolean().default(true).describe('Tags of VM interfaces.'),
   vm_interface_custom_fields: z.boolean().default(true).describe("The plugin's record of a NIC's bridge."),

@@ -12,6 +12,7 @@ export const overwriteParameters = lazyObject(() => ({
   overwrite_device_tags: flag,
   overwrite_device_status: flag,
   overwrite_device_description: flag,
+  overwrite_device_custom_fields: flag,
   overwrite_vm_role: flag,
   overwrite_vm_type: flag,
   overwrite_vm_platform: flag,
@@ -22,7 +23,9 @@ export const overwriteParameters = lazyObject(() => ({
   overwrite_vm_custom_fields: flag,
   overwrite_cluster_tags: flag,
   overwrite_cluster_description: flag,
+  overwrite_cluster_custom_fields: flag,
   overwrite_node_interface_tags: flag,
+  overwrite_node_interface_custom_fields: flag,
   overwrite_storage_tags: flag,
   overwrite_vm_interface_tags: flag,
   overwrite_vm_interface_custom_fields: flag,
@@ -31,7 +34,7 @@ export const overwriteParameters = lazyObject(() => ({
   overwrite_ip_address_dns_name: flag,
 }));
 
-/** A sync mode of the plugin. `disabled` turns off that kind of object, and any other value turns it on. */
+/** A sync mode of the plugin. `disabled` skips that kind of object, and `bootstrap_only` only creates it. */
 const mode = z.string().max(64).optional();
 export const syncModes = lazyObject(() => ({
   sync_mode_cluster: mode,

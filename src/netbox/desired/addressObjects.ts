@@ -60,10 +60,12 @@ export function addAddress(
       address: ownedUntilEditedField(address.toLowerCase()),
       assigned_object_type: authoritativeField(desired.ownerType),
       assigned_object_id: authoritativeField(owner),
-      status: overwritableField(overwrite !== null && overwrite.ip_status, 'active'),
+      status: overwritableField(overwrite === null ? false : overwrite.ip_status, 'active'),
       ...(dnsName === null
         ? {}
-        : { dns_name: overwritableField(overwrite !== null && overwrite.ip_address_dns_name, dnsName) }),
+        : {
+            dns_name: overwritableField(overwrite === null ? false : overwrite.ip_address_dns_name, dnsName),
+          }),
     },
   });
   return { ref, host, isV6: host.includes(':') };

@@ -110,6 +110,7 @@ export class DesiredObjects {
   readonly problems: SyncFinding[] = [];
   /** Keys of the guests that exist in Proxmox but are excluded by the configuration. */
   readonly excluded = new Set<string>();
+  readonly #protectedKinds = new Map<string, readonly NetBoxKind[]>();
   readonly #excludedNetworks: readonly (IpNetwork | null)[];
 
   constructor(excludePrefixes: readonly string[] = []) {
@@ -119,6 +120,19 @@ export class DesiredObjects {
   /** Whether the configuration excludes an address. */
   isExcluded(address: string): boolean {
     return this.#excludedNetworks.some((network) => contains(network, parseNetwork(address)));
+  }
+
+  /** Forbids changing and deleting the existing objects of these kinds that belong to a cluster, node or guest. */
+  protect(subject: Ref, kinds: readonly NetBoxKind[]): void {
+    if (kinds.length > 0) this.#protectedKinds.set(subject.ref, kinds);
+  }
+
+  /** Whether existing objects of a kind are protected in the cluster, node or guest that a key belongs to. */
+  isProtected(kind: NetBoxKind, key: string): boolean {
+    return (
+      this.#protectedKinds.size > 0 &&
+      this.#protectedKinds.get(this.subjectOf(key) ?? '')?.includes(kind) === true
+    );
   }
 
   /** Adds an object unless its key already exists, and returns a reference to it. */

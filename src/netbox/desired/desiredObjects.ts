@@ -3,6 +3,7 @@ import { mayBeTestCopy } from '../../contract/model/guests/testCopy.ts';
 import { netboxFindingMessages } from '../netboxFindingMessages.ts';
 import type { NetBoxSettings } from '../settings.ts';
 import type { FleetSource } from '../source.ts';
+import { protectedKinds } from '../syncModes.ts';
 import { addCluster } from './clusterObjects.ts';
 import { DesiredObjects } from './desired.ts';
 import { addGuest } from './guestObjects.ts';
@@ -27,9 +28,11 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
       );
       continue;
     }
-    const endpointOverwrite = globalSettings.endpoints?.get(cluster.key)?.syncOptions?.overwrite;
-    const settings = { ...globalSettings, overwrite: { ...globalSettings.overwrite, ...endpointOverwrite } };
+    const settings = { ...globalSettings, ...globalSettings.endpoints?.get(cluster.key)?.syncOptions };
+    const { modes = {} } = settings;
     const scope = addCluster(cluster, source, objects, shared, settings);
+    objects.protect(scope.ref, protectedKinds('cluster', modes));
+    for (const device of scope.devices.values()) objects.protect(device, protectedKinds('node', modes));
     const guests = source.records.guests
       .filter((guest) => guest.cluster === cluster.key)
       .sort((a, b) => a.vmid - b.vmid);
@@ -54,8 +57,9 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
       }
       const parts = source.guests.get(guest.id);
       const vm = addGuest(guest, parts, scope, objects, shared, settings);
-      if (vm !== null)
-        records?.addGuest(guest, vm, parts === undefined || 'readError' in parts ? null : parts);
+      if (vm === null) continue;
+      objects.protect(vm, protectedKinds(guest.template ? 'template' : 'vm', modes));
+      records?.addGuest(guest, vm, parts === undefined || 'readError' in parts ? null : parts);
     }
     const extras = source.extras.get(cluster.key);
     if (extras !== undefined) records?.addJobs(extras);

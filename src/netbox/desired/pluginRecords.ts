@@ -282,7 +282,7 @@ export class PluginRecords {
         : {}),
       fields: Object.fromEntries(
         Object.entries(values).flatMap(([field, value]): [string, DesiredField][] =>
-          value === undefined ? [] : [[field, toField(field, value, this.#overwrite)]],
+          value === undefined ? [] : [[field, toField(kind, field, value, this.#overwrite)]],
         ),
       ),
     });
@@ -298,10 +298,17 @@ const backupFormats: ReadonlyMap<string, string> = new Map([
   ['tar.bz2', 'tbz'],
 ]);
 
-function toField(name: string, value: FieldValue, overwrite: OverwriteFlags): DesiredField {
+function toField(kind: NetBoxKind, name: string, value: FieldValue, overwrite: OverwriteFlags): DesiredField {
   // The link is set only once, because two aggregators may reach the same cluster at different addresses.
   if (name === 'proxmox_link') return createOnlyField(value);
   if (optionalGuestFields.includes(name) && !overwrite.vm_custom_fields) return createOnlyField(value);
+  const flag =
+    kind === 'deviceState'
+      ? 'device_custom_fields'
+      : kind === 'clusterState'
+        ? 'cluster_custom_fields'
+        : null;
+  if (flag !== null && !overwrite[flag] && name.endsWith('_name')) return createOnlyField(value);
   // NetBox trims text, and Proxmox ends descriptions with a line break.
   return authoritativeField(typeof value === 'string' ? value.trim() : value);
 }

@@ -103,7 +103,9 @@ export class AddressMatching {
     if (shared !== undefined)
       return { state: 'skipped', reason: netboxFindingMessages.sharedAddress.message() };
     const available =
-      assignedTo === undefined ? duplicates.find((object) => this.#isAvailable(object)) : undefined;
+      assignedTo === undefined && !this.#desired.isProtected('ipAddress', address.key)
+        ? duplicates.find((object) => this.#isAvailable(object))
+        : undefined;
     if (available !== undefined) return this.#claim(address, available);
     const [duplicate] = duplicates;
     if (duplicate === undefined && assignedTo === undefined) return null;

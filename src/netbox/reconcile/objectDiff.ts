@@ -103,9 +103,9 @@ export class ObjectDiff {
         ...netboxFindingMessages.keptAtTakeover.message({ values: kept.join(', ') }),
       });
     const ownership: Ownership = isAdopted ? { ...before, origin: 'adopted' } : before;
-    const differing = this.#writableFields(object).filter(([name, field]) =>
-      this.#differs(field, fieldOf(actual, name)),
-    );
+    const isProtected = this.#desired.isProtected(object.kind, object.key);
+    const fields = isProtected ? [] : this.#writableFields(object);
+    const differing = fields.filter(([name, field]) => this.#differs(field, fieldOf(actual, name)));
     const writable = differing.filter(
       ([name, field]) =>
         mayWrite(ownership, actual, name, field) ||
@@ -116,7 +116,7 @@ export class ObjectDiff {
       actual,
       differing.filter((entry) => !writable.includes(entry)),
     );
-    const tags = this.#tagUpdate(object, actual, ownership);
+    const tags = this.#tagUpdate(isProtected ? { ...object, tags: [] } : object, actual, ownership);
     const stored: Values = { ...customValuesOf(actual), [sourceInfoField]: sourceInfoOf(actual) };
     const custom = Object.entries(
       this.#customValues(object, sourceInfoOf(actual), ownership.origin === 'adopted'),
@@ -125,9 +125,7 @@ export class ObjectDiff {
       ...writable.map(([name, { value }]) => this.#fieldChange(object, name, fieldOf(actual, name), value)),
       ...tags.changes,
     ];
-    const regained = Object.entries(object.fields).filter(([name, field]) =>
-      isRegained(ownership, actual, name, field),
-    );
+    const regained = fields.filter(([name, field]) => isRegained(ownership, actual, name, field));
     const record = this.#buildOwnership(object, ownership, [...writable, ...regained], tags.ownedTagKeys);
     // The ownership record is written by itself only for a takeover, a regained field, or a new origin, UUID or attempted
     // address. Other differences are saved with the next change, so that an upgrade causes no writes.

@@ -50,6 +50,12 @@ export function findObsoleteParts(
     for (const object of actual.all(kind)) {
       const owner = matching.isClaimed(object) ? undefined : ownerOf(kind, object, desired, matching);
       if (owner === undefined || !isFullyReported(kind, object, owner, desired)) continue;
+      const hasAddresses = addresses !== null && addresses.get(object.id).length > 0;
+      if (
+        desired.isProtected(kind, owner.key) ||
+        (hasAddresses && desired.isProtected('ipAddress', owner.key))
+      )
+        continue;
       const name = textOf(object, kind === 'ipAddress' ? 'address' : 'name');
       const label = kind === 'ipAddress' ? `${name} on ${owner.label}` : `${owner.label} ${name}`;
       const { cluster } = owner;

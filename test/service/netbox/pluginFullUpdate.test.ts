@@ -26,6 +26,23 @@ describe('the full update that the standalone scheduler calls', () => {
     assert.deepEqual([status, (body as Row).status, writes()], [200, 'completed', before]);
   });
 
+  it('lets a parameter override only itself', async () => {
+    const web = await world.vm('web-1');
+    await world.netbox.change(settingsPath, 1, {
+      overwrite_vm_description: false,
+      sync_mode_vm: 'bootstrap_only',
+    });
+    await world.netbox.change(vmsPath, web, { description: 'entered', memory: 1 });
+    const keptAfter = async (query: string): Promise<boolean[]> => {
+      assert.equal((await world.plugin.call('GET', `/full-update?${query}`)).status, 200);
+      const { description, memory } = await world.netbox.getByName(vmsPath, 'web-1');
+      return [description === 'entered', memory === 1];
+    };
+    assert.deepEqual(await keptAfter('overwrite_vm_tags=true'), [true, true]);
+    assert.deepEqual(await keptAfter('sync_mode_vm=always'), [true, false]);
+    assert.deepEqual(await keptAfter('sync_mode_vm=always&overwrite_vm_description=true'), [false, false]);
+  });
+
   it('succeeds with a warning for an unsupported setting, which the log of a job shows too', async () => {
     await world.netbox.change(settingsPath, 1, { ignore_ipv6_link_local_addresses: false });
     assert.equal(await world.plugin.schedulerResult(), 'complete');

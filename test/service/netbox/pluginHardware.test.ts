@@ -91,6 +91,31 @@ describeWithSshd('hardware discovery over SSH', () => {
   const serialOf = async (node: string) => (await world.netbox.getByName(devices, node)).serial;
   const writes = () => world.netbox.standIn?.requests.filter(({ method }) => method !== 'GET').length;
 
+  it('does not contact an address that the plugin blocks', async () => {
+    credentials = { pve1: {} };
+    await discover({
+      hardware_discovery_enabled: true,
+      explicitly_blocked_ip_ranges: '127.0.0.1/32',
+    });
+    assert.deepEqual(sshd.commands(), []);
+    await discover({ explicitly_blocked_ip_ranges: '192.0.2.0/24' });
+    assert.notDeepEqual(sshd.commands(), []);
+  });
+
+  it("only fills empty fields if the plugin's flag is off", async () => {
+    credentials = { pve1: {} };
+    const statesPath = '/plugins/proxbox/sync-state/interfaces/';
+    await discover({ hardware_discovery_enabled: true, overwrite_node_interface_custom_fields: false });
+    await world.netbox.change(statesPath, Number((await world.netbox.all(statesPath))[0]?.id), {
+      nic_speed_gbps: 10,
+    });
+    const speedAfter = async (isOn: boolean): Promise<unknown> => {
+      await discover({ overwrite_node_interface_custom_fields: isOn });
+      return (await world.netbox.all(statesPath))[0]?.nic_speed_gbps;
+    };
+    assert.deepEqual([await speedAfter(false), await speedAfter(true)], [10, 25]);
+  });
+
   it('runs only when turned on, with fixed commands, and writes nothing the second time', async () => {
     credentials = { pve1: {} };
     await discover({});

@@ -56,6 +56,28 @@ describe('a NetBox that only its plugin has registered', () => {
     return eventually(state, ({ running }) => running === null);
   };
 
+  it('keeps the aggregator from an address that the plugin blocks, also after its registration', async () => {
+    const push = async (): Promise<number> =>
+      (await backend.plugin.call('POST', '/proxmox/endpoints', fixture.endpoint('edge', 2))).status;
+    const isPolled = (): boolean => backend.opened.changes?.intent.clusters.length === 2;
+    const blocked = { explicitly_blocked_ip_ranges: '127.0.0.0/8' };
+    choose(blocked, {});
+    await register();
+    assert.deepEqual([await push(), isPolled()], [422, false]);
+    (netbox.standIn ?? assert.fail()).intercept = () => ({
+      status: 403,
+      body: '{"detail":"No permission."}',
+    });
+    assert.deepEqual([await push(), isPolled()], [422, false]);
+    for (const startJob of [register, () => backend.plugin.call('GET', '/full-update')]) {
+      choose({ explicitly_blocked_ip_ranges: '192.0.2.0/24' }, {});
+      assert.deepEqual([await push(), isPolled()], [200, true]);
+      choose(blocked, {});
+      await startJob();
+      assert.deepEqual([isPolled(), await push()], [false, 422]);
+    }
+  });
+
   it('is available to the extension from its registration until it is disabled', async () => {
     assert.equal((await backend.operator.call('GET', '/netbox')).status, 404);
     await register();

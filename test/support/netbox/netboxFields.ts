@@ -1,3 +1,5 @@
+import { overwriteParameters, syncModes } from '../../../src/contract/plugin/stageRoutes.ts';
+
 /**
  * The constraints of a field that the sync writes or compares, from NetBox's OpenAPI schema (4.7.3). A test checks them
  * against that schema if it is available.
@@ -44,7 +46,14 @@ export type PluginVersion = (typeof pluginVersions)[number];
 
 /** The plugin's settings, a single row that cannot be created or deleted. */
 export const settingsPath = `${pluginPath}/settings/`;
+const forEach = <T>({ shape }: { readonly shape: object }, value: T): Record<string, T> =>
+  Object.fromEntries(Object.keys(shape).map((name) => [name, value]));
 export const defaultPluginSettings = {
+  ...forEach(overwriteParameters, true),
+  overwrite_vm_platform: false,
+  ...forEach(syncModes, 'always'),
+  allow_private_ips: true,
+  explicitly_blocked_ip_ranges: '',
   node_device_name_template: '{node}',
   default_role_qemu: null,
   default_role_lxc: null,
@@ -258,8 +267,12 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldSchema>>> {
     enable_tenant_tag_assignment: flag,
     enable_tenant_from_cluster: flag,
   };
+  const syncOptions = { ...forEach(overwriteParameters, flag), ...forEach(syncModes, text()) };
   const fieldsByPath = {
     '/settings/': {
+      ...syncOptions,
+      allow_private_ips: flag,
+      explicitly_blocked_ip_ranges: text(),
       node_device_name_template: text(128),
       ...roles,
       ...tenantRules,
@@ -278,7 +291,7 @@ function pluginFields(): Record<string, Readonly<Record<string, FieldSchema>>> {
       site: relation('/dcim/sites/'),
       tenant,
       node_device_name_template: text(128),
-      overwrite_vm_description: flag,
+      ...syncOptions,
       allow_writes: flag,
       ...tenantRules,
       ...roles,

@@ -1,6 +1,5 @@
 import { isRecord } from '../../../base/parseJson.ts';
 import type { FleetRecords } from '../../../contract/model/fleet.ts';
-import { overwriteParameters, syncModes } from '../../../contract/plugin/stageRoutes.ts';
 import { HttpFailure } from '../../../http/httpFailure.ts';
 import { type ActualObjects, fieldOf, textOf } from '../../../netbox/actual.ts';
 import {
@@ -9,7 +8,7 @@ import {
   featureFields,
   featuresOf,
 } from '../../../netbox/pluginFeatures.ts';
-import type { PluginEndpoint, PluginSyncOptions } from '../../../netbox/settings.ts';
+import type { PluginEndpoint, SyncOptions } from '../../../netbox/settings.ts';
 import { allSettledOrThrow } from '../allSettledOrThrow.ts';
 import { type NetBoxClient, NetBoxRejectionError } from '../netboxClient.ts';
 import { netboxSyncMessages } from '../netboxSyncMessages.ts';
@@ -20,6 +19,7 @@ import {
   firstDeviceNameTemplate,
   readPluginSettings,
 } from './pluginDefaults.ts';
+import { mergeSyncOptions, type SyncOptionSources, syncOptionFields, toSyncOptions } from './syncOptions.ts';
 
 /** Reads the Proxmox endpoints of the NetBox plugin, and matches them to clusters. */
 
@@ -28,37 +28,53 @@ export interface RegisteredEndpoint extends PluginEndpoint {
   readonly addresses: readonly string[];
 }
 
+/** The plugin's endpoints, and the options for the clusters that have none. */
+export interface PluginConfiguration {
+  /** `null` if the plugin is not installed. */
+  readonly endpoints: readonly RegisteredEndpoint[] | null;
+  readonly syncOptions: SyncOptions;
+}
+
 /** The token cannot view the plugin's overwrite flags and sync modes. */
 export class SyncOptionsUnreadableError extends Error {}
 
 /**
- * Returns the plugin's Proxmox endpoints with their effective settings, or `null` if the plugin is not installed.
+ * Returns the plugin's Proxmox endpoints with their effective settings.
  *
- * @param withSyncOptions whether to include the overwrite flags and sync modes
- * @throws SyncOptionsUnreadableError if those are requested but not visible, because guessing could overwrite user data
+ * @throws SyncOptionsUnreadableError if the sync follows the plugin's settings and cannot see them
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
   actual: ActualObjects,
-  withSyncOptions: boolean,
-): Promise<RegisteredEndpoint[] | null> {
-  const fields = [
-    ...new Set([...defaultFields, ...endpointFeatureFields, ...(withSyncOptions ? syncOptionFields : [])]),
-  ];
+  sources: SyncOptionSources,
+): Promise<PluginConfiguration> {
+  const { followsPlugin = false } = sources;
+  const requireVisible = (rejection: NetBoxRejectionError): void => {
+    if (followsPlugin)
+      throw new SyncOptionsUnreadableError(
+        netboxSyncMessages.syncOptionsUnreadable({ reason: rejection.message }),
+      );
+  };
+  const fields = [...defaultFields, ...endpointFeatureFields, ...syncOptionFields];
   const rows = await listEndpoints(client, fields);
-  if (rows === null) return null;
-  if (rows.length === 0 && !withSyncOptions) return [];
+  const syncOptions = mergeSyncOptions(sources);
+  if (rows === null) return { endpoints: null, syncOptions };
+  if (rows instanceof NetBoxRejectionError) requireVisible(rows);
+  if (rows instanceof NetBoxRejectionError || (rows.length === 0 && !followsPlugin))
+    return { endpoints: [], syncOptions };
   const [settings, nodes] = await allSettledOrThrow([
     readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
     readPluginRecordsOnce(client, actual, 'pluginNode'),
   ]);
   const isRejected = settings instanceof NetBoxRejectionError;
-  if (isRejected && withSyncOptions)
-    throw new SyncOptionsUnreadableError(
-      netboxSyncMessages.syncOptionsUnreadable({ reason: settings.message }),
-    );
+  if (isRejected) requireVisible(settings);
   const globalSettings = isRejected ? {} : settings;
-  return rows.map((row) => ({
+  const syncOptionsOf = (row: Readonly<Record<string, unknown>>): SyncOptions =>
+    mergeSyncOptions(
+      sources,
+      toSyncOptions((name) => effectiveSetting(row, globalSettings, name)),
+    );
+  const endpoints = rows.map((row) => ({
     ...toEndpoint(row),
     deviceNameTemplate: firstDeviceNameTemplate(row, globalSettings) ?? (isRejected ? null : '{node}'),
     roles: firstDefaultRoles(row, globalSettings),
@@ -70,8 +86,9 @@ export async function readPluginEndpoints(
     marksOrphans: globalSettings.delete_orphans === true,
     features: featuresOf(row, globalSettings),
     settingsError: isRejected ? settings.message : null,
-    ...(withSyncOptions ? { syncOptions: resolveSyncOptions(row, globalSettings) } : {}),
+    syncOptions: syncOptionsOf(row),
   }));
+  return { endpoints, syncOptions: followsPlugin ? syncOptionsOf({}) : syncOptions };
 }
 
 function toEndpoint({
@@ -139,16 +156,16 @@ export async function matchClusterEndpoints(
   return found;
 }
 
-/** Returns no endpoints if the token cannot view them, so that the rest of the sync still works. */
+/** Returns `null` without the plugin, and the error if NetBox rejects the request. */
 async function listEndpoints(
   client: NetBoxClient,
   extraFields: readonly string[],
-): Promise<Readonly<Record<string, unknown>>[] | null> {
+): Promise<Readonly<Record<string, unknown>>[] | NetBoxRejectionError | null> {
   try {
     const fields = ['id,name,domain,ip_address,port,site,tenant', ...extraFields].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
-    if (error instanceof NetBoxRejectionError) return error.status === 404 ? null : [];
+    if (error instanceof NetBoxRejectionError) return error.status === 404 ? null : error;
     // NetBox responds to an unknown route with an HTML page.
     if (error instanceof HttpFailure && error.httpStatus === 404) return null;
     throw error;
@@ -158,25 +175,4 @@ async function listEndpoints(
 function toHostAndPort(url: string): string {
   const { hostname, port, protocol } = new URL(url);
   return `${hostname.replace(/^\[|\]$/g, '')}:${port || (protocol === 'https:' ? 443 : 80)}`;
-}
-
-type Row = Readonly<Record<string, unknown>>;
-
-const flags = Object.keys(overwriteParameters.shape);
-const modes = Object.keys(syncModes.shape);
-
-/** The plugin's overwrite flags and sync modes. An empty value on an endpoint inherits the global setting. */
-const syncOptionFields = [...flags, ...modes];
-
-/** Returns an endpoint's effective overwrite flags and disabled sync modes. */
-function resolveSyncOptions(endpoint: Row, globalSettings: Row): PluginSyncOptions {
-  const setting = (name: string): unknown => effectiveSetting(endpoint, globalSettings, name);
-  return {
-    overwrite: Object.fromEntries(
-      flags.flatMap((name) =>
-        typeof setting(name) === 'boolean' ? [[name.replace('overwrite_', ''), setting(name)]] : [],
-      ),
-    ),
-    disabledModes: modes.filter((name) => setting(name) === 'disabled'),
-  };
 }

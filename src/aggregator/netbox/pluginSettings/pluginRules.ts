@@ -111,10 +111,7 @@ async function applyMetadata(
     options,
   );
   for (const { guest, vm, ids, errors } of blocks) {
-    const overwrite = {
-      ...settings.overwrite,
-      ...settings.endpoints?.get(guest.cluster)?.syncOptions?.overwrite,
-    };
+    const { overwrite } = settings.endpoints?.get(guest.cluster)?.syncOptions ?? settings;
     const errorMessages = [...errors, ...(placement === null ? [] : applyPlacement(vm, ids, placement))];
     for (const [field, id] of ids) {
       const target = metadataFields.get(field);

@@ -1,3 +1,4 @@
+import { type AddressPolicy, findBlockingSetting } from '../../../netbox/addressPolicy.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import { isNetBoxFailure } from '../../netbox/read/listRows.ts';
 import type { StageResult } from '../../serve/stream/stageStream.ts';
@@ -5,15 +6,15 @@ import { hardwareDiscoveryMessages } from './hardwareDiscoveryMessages.ts';
 import { type NodeRecord, readCredential, readNodeRecords } from './nodeRecords.ts';
 import { readHardware } from './readHardware.ts';
 import { SshError, withSshSession } from './sshSession.ts';
-import { HardwareWriter } from './writeHardware.ts';
+import { type HardwareWriteOptions, HardwareWriter } from './writeHardware.ts';
 
 /** Discovers the hardware of Proxmox nodes over SSH, and writes it to NetBox. */
 
-export interface DiscoveryOptions {
+export interface DiscoveryOptions extends HardwareWriteOptions {
   readonly client: NetBoxClient;
   /** NetBox's ID of the Proxmox endpoint whose nodes are discovered. */
   readonly endpointId: number;
-  readonly shouldWriteMacs: boolean;
+  readonly addressPolicy: AddressPolicy;
   /** For NetBox's change log. */
   readonly message: string;
   readonly signal: AbortSignal;
@@ -67,6 +68,8 @@ async function discoverNode(
 ): Promise<readonly string[]> {
   const { host } = node;
   if (host === null) return [hardwareDiscoveryMessages.noAddress()];
+  const setting = findBlockingSetting(options.addressPolicy, host);
+  if (setting !== null) return [hardwareDiscoveryMessages.addressBlocked({ host, setting })];
   try {
     const credential = await readCredential(options.client, node);
     if (credential === null) return [hardwareDiscoveryMessages.credentialUnavailable()];
@@ -86,7 +89,7 @@ async function discoverNode(
           nicNames: node.interfaces.map(({ name }) => name),
         }),
     );
-    await writer.save(node, hardware, options.shouldWriteMacs);
+    await writer.save(node, hardware, options);
     return hardware.errors;
   } catch (error) {
     if (error instanceof SshError)

@@ -9,6 +9,8 @@ export const hardwareDiscoveryMessages = defineMessages('hardwareDiscovery', {
   macPreserved:
     'Hardware discovery on {node} found the MAC address {discovered} on {nic} but kept {current}. Clear the value in NetBox to use the discovered one.',
   nodesUnreadable: 'Hardware discovery cannot read the nodes and their SSH credentials from NetBox: {reason}',
+  addressBlocked:
+    "The plugin's setting {setting} blocks {host}. Change that setting, or the device's primary IP address.",
   noAddress: 'the device has no primary IP address',
   credentialUnavailable:
     "the plugin did not return the SSH credential. This happens when the node's ID matches another node's device ID",

@@ -11,6 +11,14 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Maximum length of a NetBox device's serial number. */
 const maxSerialLength = 50;
 
+export interface HardwareWriteOptions {
+  readonly shouldWriteMacs: boolean;
+  /** If false, only the empty fields of a device and its sync state are written. */
+  readonly overwritesDevices: boolean;
+  /** The same for the sync state of an interface. */
+  readonly overwritesInterfaces: boolean;
+}
+
 /** Writes one node's discovered hardware to NetBox, only where it differs, and counts the writes. */
 export class HardwareWriter {
   created = 0;
@@ -30,12 +38,12 @@ export class HardwareWriter {
   async save(
     { name: node, device, state, interfaces }: NodeRecord,
     hardware: HardwareInfo,
-    shouldWriteMacs: boolean,
+    { shouldWriteMacs, overwritesDevices, overwritesInterfaces }: HardwareWriteOptions,
   ): Promise<void> {
     const { serial, manufacturer, product } = hardware;
     if (serial !== null && serial.length <= maxSerialLength && device.serial !== serial) {
       // The sync state has the last discovered serial number, which distinguishes it from one that a user entered.
-      if (device.serial === null || device.serial === state?.hardware_chassis_serial)
+      if (device.serial === null || (overwritesDevices && device.serial === state?.hardware_chassis_serial))
         await this.#send('PATCH', hardwarePaths.device, { id: device.id, serial });
       else
         this.warnings.push(
@@ -48,7 +56,7 @@ export class HardwareWriter {
       hardware_chassis_product: product,
     };
     const reported = Object.fromEntries(Object.entries(chassis).filter(([, value]) => value !== null));
-    await this.#upsert(hardwarePaths.deviceState, state, { device: device.id }, reported);
+    await this.#upsert(hardwarePaths.deviceState, state, { device: device.id }, reported, overwritesDevices);
     for (const { name, mac, link } of hardware.nics) {
       const nic = interfaces.find((candidate) => candidate.name === name);
       if (nic === undefined) continue;
@@ -62,6 +70,7 @@ export class HardwareWriter {
             nic_duplex: link.duplex ?? '',
             nic_link: link.isUp,
           },
+          overwritesInterfaces,
         );
       if (shouldWriteMacs) await this.#writeMac(node, nic, mac);
     }
@@ -88,8 +97,12 @@ export class HardwareWriter {
     path: string,
     row: (Fields & { readonly id: number }) | null,
     owner: Fields,
-    values: Fields,
+    discovered: Fields,
+    shouldOverwrite: boolean,
   ): Promise<void> {
+    const values = Object.fromEntries(
+      Object.entries(discovered).filter(([name]) => shouldOverwrite || (row?.[name] ?? '') === ''),
+    );
     if (Object.entries(values).every(([name, value]) => (row?.[name] ?? '') === (value ?? ''))) return;
     if (row === null) await this.#send('POST', path, { ...owner, ...values });
     else await this.#send('PATCH', path, { id: row.id, ...values });

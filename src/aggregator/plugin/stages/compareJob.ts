@@ -5,7 +5,7 @@ import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
 import { confirmOrphans } from '../../netbox/orphanConfirmation.ts';
 import { SyncOptionsUnreadableError } from '../../netbox/pluginSettings/pluginEndpoints.ts';
-import type { ClusterOrphans } from './orphanTracker.ts';
+import { type ClusterOrphans, marksOrphans } from './orphanTracker.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import type { JobScope, StageRequest } from './stageRequest.ts';
 import { stageOf } from './stageScope.ts';
@@ -38,9 +38,12 @@ export async function compareJob(options: CompareJobOptions): Promise<JobCompari
   const { client, request, scope, fleet, onProgress } = options;
   const comparison = await compareWithNetBox({
     client,
-    // Read the sync options from NetBox, because the request has the overwrite flags and sync modes of only one
-    // cluster.
-    config: { ...request.netbox, readsSyncOptions: true },
+    // The request for one stage has the overwrite flags and sync modes of only one cluster.
+    config: {
+      ...request.netbox,
+      followsPlugin: true,
+      requested: request.scope === undefined ? undefined : request.netbox.requested,
+    },
     fleet,
     changed: null,
     shouldAdopt: () => false,
@@ -60,7 +63,7 @@ export async function compareJob(options: CompareJobOptions): Promise<JobCompari
   const orphans = await confirmOrphans(plan.orphans, fleet.apiClients);
   const orphansOf = (key: string): ClusterOrphans => ({
     orphans: orphans.filter(({ cluster }) => cluster === key),
-    marksOrphans: endpoints.get(key)?.marksOrphans === true,
+    marksOrphans: marksOrphans(endpoints.get(key)),
   });
   const planToWrite = new StagedPlan(plan).take((change) => {
     const stage = stageOf(change);

@@ -1,5 +1,7 @@
 import { guestLabel } from '../../../contract/guestName.ts';
 import type { OrphanedVm } from '../../../netbox/reconcile/plan.ts';
+import type { PluginEndpoint } from '../../../netbox/settings.ts';
+import { isProtectiveMode } from '../../../netbox/syncModes.ts';
 import { computeSweepCode } from '../../netbox/orphanConfirmation.ts';
 import type { ReportedOrphanStore } from '../../store/records/pluginRecord.ts';
 import type { StageRequest } from './stageRequest.ts';
@@ -92,4 +94,9 @@ function groupByLine(orphans: readonly OrphanedVm[]): OrphanedVm[][] {
 
 function namesOf(guests: readonly OrphanedVm[]): string {
   return guests.map(({ label, vmid }) => guestLabel({ vmid, name: label })).join(', ');
+}
+
+/** Whether the plugin's settings let a job mark the orphaned VMs of an endpoint's cluster. */
+export function marksOrphans(endpoint: PluginEndpoint | undefined): boolean {
+  return endpoint?.marksOrphans === true && !isProtectiveMode(endpoint.syncOptions.modes.sync_mode_vm);
 }

@@ -5,7 +5,7 @@ import type { Change, OrphanedVm } from '../../../netbox/reconcile/plan.ts';
 import { netboxSyncMessages } from '../../netbox/netboxSyncMessages.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { RouteRegistrar } from '../../serve/routeRegistrar.ts';
-import { identityOf } from '../../serve/routes/identityRoutes.ts';
+import { auditActorOf, identityOf } from '../../serve/routes/identityRoutes.ts';
 import { type StageResult, StageStream } from '../../serve/stream/stageStream.ts';
 import type { StageRoutesOptions } from './registerStageRoutes.ts';
 import { ClusterUnavailableError, type StageRequest } from './stageRequest.ts';
@@ -76,17 +76,16 @@ async function buildStageRequests(
   query: FullUpdateQuery,
   request: FastifyRequest,
 ): Promise<StageRequest[]> {
+  if (!isDryRun(query)) await plugin.endpoints.disableBlocked(auditActorOf(request));
   const targets = await resolveStageTargets(plugin, query);
-  // Use the plugin's settings if the request has no flags, as is the case for the scheduler.
-  const usesSettings = !Object.keys(query).some((name) => /^(overwrite|sync_mode)_/.test(name));
-  const scope = usesSettings ? { clusters: targets.map(({ cluster }) => cluster), stages: stageOrder } : null;
+  const scope = { clusters: targets.map(({ cluster }) => cluster), stages: stageOrder };
   const common = { scope, selection: null, job: randomUUID(), startedBy: identityOf(request).actor };
   return targets.flatMap((target) =>
     stageOrder.map((stage) => ({
       ...target,
       ...common,
       stage,
-      netbox: { ...target.netbox, readsSyncOptions: usesSettings },
+      netbox: { ...target.netbox, followsPlugin: true },
     })),
   );
 }

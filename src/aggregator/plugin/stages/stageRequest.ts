@@ -34,8 +34,6 @@ export interface StageRequest {
   readonly netbox: ResolvedNetBox;
   /** Schema ID of the NetBox branch to read and write, or `null` for the main schema. */
   readonly branch: string | null;
-  /** The disabled sync modes. */
-  readonly disabledModes: readonly string[];
   /** The objects to write instead of the whole stage, or `null` for the whole stage. */
   readonly selection: StageSelection | null;
   /** Identifies the job. The plugin sends it only with the VM stage. */

@@ -6,7 +6,7 @@ import type { StageName } from '../../../contract/plugin/stageRoutes.ts';
 import { sweepPlan } from '../../../netbox/reconcile/orphans.ts';
 import type { NetBoxPlan, OrphanedVm } from '../../../netbox/reconcile/plan.ts';
 import type { PluginEndpoint } from '../../../netbox/settings.ts';
-import { withoutDisabledModes } from '../../../netbox/syncModes.ts';
+import { isProtectiveMode } from '../../../netbox/syncModes.ts';
 import { compareWithNetBox, type SyncProgress } from '../../netbox/compareWithNetBox.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import type { SyncFleetAccess } from '../../netbox/netboxRun.ts';
@@ -20,7 +20,7 @@ import { discoverHardware } from '../hardware/discoverHardware.ts';
 import { compareJob, type JobComparisonResult } from './compareJob.ts';
 import { CompletedSyncJob } from './completedSyncJob.ts';
 import { JobLock, type JobSession } from './jobLock.ts';
-import { type ClusterOrphans, OrphanTracker } from './orphanTracker.ts';
+import { type ClusterOrphans, marksOrphans, OrphanTracker } from './orphanTracker.ts';
 import { fullUpdateScope, readRunningJob } from './runningJob.ts';
 import { StagedPlan } from './stagedPlan.ts';
 import { ClusterUnavailableError, type JobScope, type StageRequest } from './stageRequest.ts';
@@ -238,7 +238,7 @@ export class StageRunner implements Disposable {
   async #writeStage(context: StageContext): Promise<StageResult> {
     const { request, state } = context;
     const { stage, selection } = request;
-    const key = JSON.stringify([request.cluster, request.netbox, request.disabledModes, selection?.name]);
+    const key = JSON.stringify([request.cluster, request.netbox, selection?.name]);
     const existing = state.comparisons.get(key);
     const isReusable =
       existing !== undefined &&
@@ -266,22 +266,28 @@ export class StageRunner implements Disposable {
     signal: AbortSignal,
   ): Promise<StageResult[]> {
     const endpoint = state.endpoints.get(request.cluster);
-    const isDisabled = [...request.disabledModes, ...(endpoint?.syncOptions?.disabledModes ?? [])].some(
-      (mode) => /_(node|cluster)$/.test(mode),
-    );
-    if (endpoint?.features?.discoversHardware !== true || isDisabled) return [];
-    const message = `Proxbox hardware discovery, started in NetBox by ${request.startedBy}`;
-    const shouldWriteMacs = endpoint.features.discoversMacs;
-    return [await discoverHardware({ client, endpointId: endpoint.id, shouldWriteMacs, message, signal })];
+    if (endpoint?.features?.discoversHardware !== true) return [];
+    const { modes, overwrite } = endpoint.syncOptions;
+    if ([modes.sync_mode_node, modes.sync_mode_cluster].includes('disabled')) return [];
+    const mayChange = !isProtectiveMode(modes.sync_mode_node);
+    const result = await discoverHardware({
+      client,
+      endpointId: endpoint.id,
+      addressPolicy: endpoint.features.addressPolicy,
+      shouldWriteMacs: endpoint.features.discoversMacs,
+      overwritesDevices: mayChange && overwrite.device_custom_fields,
+      overwritesInterfaces: mayChange && overwrite.node_interface_custom_fields,
+      message: `Proxbox hardware discovery, started in NetBox by ${request.startedBy}`,
+      signal,
+    });
+    return [result];
   }
 
   /** Reports or marks the orphaned VMs. */
   async #handleOrphans(context: StageContext): Promise<StageResult> {
     const { request, state } = context;
-    const currentOrphans = (): ClusterOrphans => {
-      const { orphans = [], marksOrphans = false } = state.orphans.get(request.cluster) ?? {};
-      return { orphans, marksOrphans: marksOrphans && !request.disabledModes.includes('sync_mode_vm') };
-    };
+    const currentOrphans = (): ClusterOrphans =>
+      state.orphans.get(request.cluster) ?? { orphans: [], marksOrphans: false };
     const findDue = () => this.#orphanTracker.findDue(request, currentOrphans());
     const report = (marked: readonly OrphanedVm[]) =>
       this.#orphanTracker.report(request, currentOrphans(), marked);
@@ -301,10 +307,10 @@ export class StageRunner implements Disposable {
   }
 
   async #compare({ client, state, request, onProgress }: StageContext): Promise<Comparison> {
-    const { cluster, netbox, disabledModes, selection } = request;
+    const { cluster, netbox, selection } = request;
     state.finishedClusters.delete(cluster);
     const fleet = this.#options.openFleet([cluster], onProgress);
-    const { plan, unavailableClusters, templates, endpoints } = await compareWithNetBox({
+    const { plan, unavailableClusters, endpoints } = await compareWithNetBox({
       client,
       config: netbox,
       fleet,
@@ -321,12 +327,12 @@ export class StageRunner implements Disposable {
     if (selection === null)
       state.orphans.set(cluster, {
         orphans: await confirmOrphans(plan.orphans, fleet.apiClients),
-        marksOrphans: endpoints.get(cluster)?.marksOrphans === true,
+        marksOrphans: marksOrphans(endpoints.get(cluster)),
       });
     return {
       run: newRunId(),
       plan,
-      staged: new StagedPlan(withoutDisabledModes(plan, () => disabledModes, templates)),
+      staged: new StagedPlan(plan),
       completedStages: new Set(),
     };
   }

@@ -1,6 +1,5 @@
-import type { OverwriteFlags } from '../../../contract/config/netboxConfig.ts';
-import { overwriteParameters, type StageQuery } from '../../../contract/plugin/stageRoutes.ts';
-import { disabledSyncModes } from '../../../netbox/syncModes.ts';
+import type { StageQuery } from '../../../contract/plugin/stageRoutes.ts';
+import { toSyncOptions } from '../../netbox/pluginSettings/syncOptions.ts';
 import { ReplyError } from '../../serve/replyError.ts';
 import type { Plugin } from '../plugin.ts';
 import { netboxIdOf } from '../pluginEndpoints.ts';
@@ -16,9 +15,7 @@ import { syncStageMessages } from './syncStageMessages.ts';
 export async function resolveStageTargets(
   plugin: Plugin,
   query: StageQuery,
-): Promise<
-  Pick<StageRequest, 'cluster' | 'netboxIdsByCluster' | 'netbox' | 'branch' | 'disabledModes' | 'jobId'>[]
-> {
+): Promise<Pick<StageRequest, 'cluster' | 'netboxIdsByCluster' | 'netbox' | 'branch' | 'jobId'>[]> {
   const netbox = await plugin.netbox.resolve().catch((error: unknown) => {
     throw error instanceof RegistrationError ? ReplyError.application(422, error.message) : error;
   });
@@ -41,14 +38,13 @@ export async function resolveStageTargets(
     cluster,
     netboxIdsByCluster,
     branch: query.netbox_branch_schema_id || null,
-    disabledModes: disabledSyncModes(query),
     jobId: query.run_id || null,
     netbox: {
       ...netbox,
-      // The request already contains the overwrite flags and sync modes.
-      readsSyncOptions: false,
+      // The plugin's jobs send every flag and mode, so they also work if the settings cannot be read.
+      followsPlugin: false,
       parsesMetadata: query.parse_description_metadata === 'true',
-      overwrite: mergeOverwriteFlags(netbox.overwrite, query),
+      requested: toSyncOptions((name) => query[name as keyof StageQuery]),
       sites,
     },
   }));
@@ -61,13 +57,4 @@ export function parseIds(text: string | undefined): ReadonlySet<number> | null {
   if (ids.some((id) => !/^\d{1,15}$/.test(id)))
     throw ReplyError.application(422, syncStageMessages.invalidIds());
   return new Set(ids.map(Number));
-}
-
-/** Returns the request's overwrite flags, with the configured ones as defaults. */
-function mergeOverwriteFlags(configured: OverwriteFlags, query: StageQuery): OverwriteFlags {
-  const provided = Object.keys(overwriteParameters.shape).flatMap((name) => {
-    const value = query[name as keyof StageQuery];
-    return value === undefined ? [] : [[name.replace('overwrite_', ''), value === 'true']];
-  });
-  return { ...configured, ...Object.fromEntries(provided) };
 }
