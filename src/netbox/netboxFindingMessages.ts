@@ -7,6 +7,8 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
   clusterSkipped: 'The cluster was skipped. {reason}',
   noPluginEndpoint:
     "The plugin has no Proxmox endpoint for this cluster, so the plugin's records were skipped.",
+  clusterUnlinked:
+    'The cluster is not linked to the endpoint {endpoint}, because this version of the plugin links only clusters that it creates. To link it, see "Linking an existing cluster" in the manual.',
   settingsUnreadable:
     "The plugin's settings cannot be read, so its sync modes, overwrite flags, device name template and default roles were not applied. {reason}",
   siteUndecided:

@@ -33,6 +33,11 @@ export interface PluginEndpoint {
   readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;
   /** The error from reading the plugin's global settings, which supply the defaults. `null` if they were read. */
   readonly settingsError: string | null;
+  /**
+   * The NetBox cluster that the endpoint owns, or `null` if it has none yet. Omitted before plugin 0.0.30, which lets
+   * the sync link any cluster.
+   */
+  readonly ownedClusterId?: number | null;
   /** Whether the plugin's jobs may mark orphaned VMs. */
   readonly marksOrphans: boolean;
   readonly features?: PluginFeatures;

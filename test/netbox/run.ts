@@ -13,6 +13,7 @@ const files = [
   'update',
   'identities',
   'pluginRecords',
+  'clusterLink',
   'pluginDefaults',
   'pluginRules',
   'pluginProtections',

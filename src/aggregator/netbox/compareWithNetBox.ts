@@ -2,6 +2,7 @@ import type { FleetRecords } from '../../contract/model/fleet.ts';
 import { HttpFailure } from '../../http/httpFailure.ts';
 import { buildDesiredObjects, unavailableReason } from '../../netbox/desired/desiredObjects.ts';
 import type { AdoptionPredicate } from '../../netbox/matching/match.ts';
+import { withClusterBinding } from '../../netbox/reconcile/clusterBinding.ts';
 import type { NetBoxPlan } from '../../netbox/reconcile/plan.ts';
 import { reconcile } from '../../netbox/reconcile/reconcile.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
@@ -162,9 +163,11 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
   const deletableVmIds = draft.orphans
     .filter(({ isMarked }) => isMarked || options.shouldPreviewAllOrphans === true)
     .map(({ id }) => id);
-  const plan = (await readDeletionCascade(client, actual, draft, deletableVmIds))
+  let plan = (await readDeletionCascade(client, actual, draft, deletableVmIds))
     ? reconcile(desired, actual, matchOptions)
     : draft;
+  for (const cluster of clusters)
+    plan = withClusterBinding(plan, cluster, settings.endpoints?.get(cluster.key), actual);
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
     plan: withoutDisabledModes(

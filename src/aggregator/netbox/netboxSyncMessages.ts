@@ -46,6 +46,8 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   branchNotReady:
     "The branch {branch} did not become ready (status: {status}). Check that NetBox's background worker (netbox rqworker) is running.",
 
+  bindingFailed:
+    'The plugin did not create the cluster: {reason} Make sure that its Proxmox endpoint is enabled, that the token can change that endpoint, and that this first sync does not write to a branch.',
   noResult: 'NetBox returned no result for this object.',
   deletedDuringSync: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
   objectPartiallyWritten: 'The object was only partially written: {reason}',

@@ -129,7 +129,11 @@ export class Matching implements MatchResults {
       case 'guestInterface':
         return this.#matchGuestInterface(object);
       case 'replication':
-        return this.#matchReplication(object);
+        // proxbox-api can file a replication job under another cluster's endpoint.
+        return this.#matchRecordOr(object, ['virtual_machine', 'replication_id']);
+      case 'pluginCluster':
+        // A node that joins a cluster changes the name.
+        return this.#matchRecordOr(object, ['endpoint', 'netbox_cluster']);
       default: {
         const { keyFields }: KindDefinition = kindDefinitions[object.kind];
         return keyFields === undefined ? this.#matchBySlug(object) : this.#matchRecord(object, keyFields);
@@ -203,11 +207,10 @@ export class Matching implements MatchResults {
     return currentNicId === null || (isRef(nic) && currentNicId === this.idOf(nic.ref)) ? match : missing;
   }
 
-  /** proxbox-api can file a replication job under another cluster's endpoint, so the job is also found by its VM. */
-  #matchReplication(desired: DesiredObject): Match {
-    const candidates = [kindDefinitions.replication.keyFields, ['virtual_machine', 'replication_id']].map(
-      (keyFields) => this.#matchRecord(desired, keyFields),
-    );
+  /** Matches a plugin record by its key fields, or else by these. */
+  #matchRecordOr(desired: DesiredObject, otherFields: readonly string[]): Match {
+    const { keyFields = [] }: KindDefinition = kindDefinitions[desired.kind];
+    const candidates = [keyFields, otherFields].map((fields) => this.#matchRecord(desired, fields));
     return candidates.find((match) => match.state === 'found' && !this.isClaimed(match.object)) ?? missing;
   }
 

@@ -38,6 +38,16 @@ export interface Change {
   readonly rejectionNote?: string;
   /** Keys of the changes that must succeed before this removal, which would otherwise lose data. */
   readonly prerequisiteKeys?: readonly string[];
+  /** For a new cluster that the plugin must create, because it links no other. */
+  readonly binding?: ClusterBinding;
+}
+
+/** The values with which the plugin creates a cluster for one of its endpoints. */
+export interface ClusterBinding {
+  readonly endpointId: number;
+  /** The name in Proxmox. */
+  readonly name: string;
+  readonly mode: 'cluster' | 'standalone';
 }
 
 /** A NetBox object that probably represents a Proxmox object. The user decides whether to adopt it. */

@@ -5,6 +5,7 @@ import type { Row } from '../../support/netbox/netboxRow.ts';
 import { vmsPath } from '../../support/plugin/branchStandIn.ts';
 import { BranchFixture, rejectionOf } from './pluginBranchHarness.ts';
 
+const recordsPath = '/plugins/proxbox/proxmox-clusters/';
 const syncStatesPath = '/plugins/proxbox/sync-state/virtual-machines/';
 
 for (const version of pluginVersions)
@@ -61,6 +62,16 @@ for (const version of pluginVersions)
       world.branch.update(vmsPath, web, { description: 'edited' });
       assert.equal(await reason(), isOld ? 'permitted' : 'node_missing');
       addIntent(web, { target_node: 'pve1' });
+      assert.equal(await reason(), 'permitted');
+    });
+
+    it('finds the cluster of a new VM without the link of the plugin', async () => {
+      const { cluster } = world.netbox.standIn?.tables.get(vmsPath, await world.vm('web-1')) ?? {};
+      for (const { id } of await world.netbox.all(recordsPath))
+        await world.netbox.change(recordsPath, Number(id), { netbox_cluster: null });
+      const id = world.branch.create(vmsPath, { name: 'app', cluster });
+      addIntent(id, { target_node: 'pve1' });
+      await world.netbox.put(syncStatesPath, { virtual_machine: id, proxmox_vm_id: 170 });
       assert.equal(await reason(), 'permitted');
     });
 

@@ -15,6 +15,8 @@ export class NetBoxApiError extends Error {
 /** The read-only view of the tables that validation rules use. */
 export interface TableView {
   readonly release: string;
+  /** Whether only the plugin's own action can link a cluster, as from its version 0.0.30. */
+  readonly protectsClusterLinks: boolean;
   /** NetBox's setting `ENFORCE_GLOBAL_UNIQUE`. */
   readonly enforcesGlobalUnique: boolean;
   all(path: string): Row[];

@@ -59,6 +59,14 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
       return null;
     case '/extras/custom-fields/':
       return isDuplicate('name') ? { name: ['custom field with this name already exists.'] } : null;
+    case '/plugins/proxbox/proxmox-clusters/':
+      if (tables.protectsClusterLinks && ![null, before?.netbox_cluster].includes(row.netbox_cluster))
+        return { netbox_cluster: ['Only the action of the endpoint can set it.'] };
+      return isDuplicate('name', 'endpoint') ? nonFieldError('The endpoint has one of that name.') : null;
+    case '/plugins/proxbox/sync-state/clusters/':
+      if (tables.protectsClusterLinks && row.proxmox_cluster !== (before?.proxmox_cluster ?? null))
+        return { proxmox_cluster: ['Only the action of the endpoint can set it.'] };
+      return isDuplicate('cluster') ? { cluster: ['It has a record already.'] } : null;
     case '/plugins/proxbox/storage/':
       return isDuplicate('name', 'cluster')
         ? nonFieldError('The fields cluster, name must make a unique set.')

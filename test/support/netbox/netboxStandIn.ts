@@ -1,5 +1,6 @@
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { syncCluster } from './clusterAction.ts';
 import {
   defaultPluginSettings,
   emptyRoutes,
@@ -142,6 +143,12 @@ export function handleRequest(
   if (request.path === '/core/jobs/') return { status: 200, body: page(tables.jobs, query, {}) };
   if (emptyRoutes.includes(request.path)) return { status: 200, body: page([], query, {}) };
   if (hasBranches && request.path === branchPath) return branches(request, tables);
+  const [, endpointId] = /\/endpoints\/proxmox\/(\d+)\/sync-cluster\/$/.exec(request.path) ?? [];
+  if (endpointId !== undefined && tables.protectsClusterLinks)
+    return respond(() => ({
+      status: 201,
+      body: syncCluster(tables, Number(endpointId), request.body as Row),
+    }));
   const fields = netboxFields[request.path];
   const isMissing =
     (request.path.includes('machine-types') && release === '4.5') ||
@@ -153,7 +160,7 @@ export function handleRequest(
     (request.body as Row[]).map((row) =>
       Object.fromEntries(Object.entries(row).filter(([name]) => isRequestedField(name))),
     );
-  try {
+  return respond(() => {
     switch (request.method) {
       case 'GET':
         return { status: 200, body: page(tables.list(request.path), query, fields) };
@@ -170,6 +177,12 @@ export function handleRequest(
       default:
         return { status: 405, body: { detail: `Method "${request.method}" not allowed.` } };
     }
+  });
+}
+
+function respond(handle: () => ApiResponse): ApiResponse {
+  try {
+    return handle();
   } catch (error) {
     if (error instanceof NetBoxApiError) return { status: error.status, body: error.body };
     throw error;
@@ -211,7 +224,7 @@ function page(rows: readonly Row[], query: URLSearchParams, fields: Readonly<Rec
     .map((row) =>
       requestedFields === undefined
         ? row
-        : Object.fromEntries(requestedFields.map((name) => [name, row[name] ?? null])),
+        : Object.fromEntries(requestedFields.filter((name) => name in row).map((name) => [name, row[name]])),
     );
   return {
     count: found.length,

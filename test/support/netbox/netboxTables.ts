@@ -36,6 +36,10 @@ export class NetBoxTables implements TableView {
     for (const path of Object.keys(netboxFields)) this.rows.set(path, new Map());
   }
 
+  get protectsClusterLinks(): boolean {
+    return this.pluginVersion !== '0.0.29.post6';
+  }
+
   all(path: string): Row[] {
     return [...(this.rows.get(path)?.values() ?? [])];
   }
@@ -317,6 +321,9 @@ export class NetBoxTables implements TableView {
       case '/ipam/ip-addresses/':
       case '/dcim/mac-addresses/':
         return { assigned_object: this.#assignee(row) };
+      case '/plugins/proxbox/endpoints/proxmox/':
+        if (!this.protectsClusterLinks) return {};
+        return { netbox_cluster: row.netbox_cluster == null ? null : { id: row.netbox_cluster } };
       case '/ipam/services/':
         return { display: row.name };
       default:

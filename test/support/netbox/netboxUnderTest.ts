@@ -1,6 +1,12 @@
 import type { NetBoxClient } from '../../../src/aggregator/netbox/netboxClient.ts';
 import type { ResolvedNetBox } from '../../../src/aggregator/netbox/resolveNetBox.ts';
-import { defaultPluginSettings, netboxFields, pluginPath, settingsPath } from './netboxFields.ts';
+import {
+  defaultPluginSettings,
+  netboxFields,
+  pluginPath,
+  pluginVersions,
+  settingsPath,
+} from './netboxFields.ts';
 import { resetNetBox } from './netboxReset.ts';
 import type { Row } from './netboxRow.ts';
 import { type NetBoxStandIn, type StandInOptions, startNetBoxStandIn } from './netboxStandIn.ts';
@@ -64,7 +70,13 @@ export function netboxTargets(): NetBoxTarget[] {
 
 /** Returns the targets that have the netbox-proxbox plugin. The real NetBox must have it installed. */
 export function netboxTargetsWithPlugin(): NetBoxTarget[] {
-  return [['a stand-in for NetBox 4.7', () => startStandIn({ hasPlugin: true })], ...realNetBoxTargets()];
+  const standIns = pluginVersions.map(
+    (pluginVersion): NetBoxTarget => [
+      `a stand-in with netbox-proxbox ${pluginVersion}`,
+      () => startStandIn({ hasPlugin: true, pluginVersion }),
+    ],
+  );
+  return [...standIns, ...realNetBoxTargets()];
 }
 
 /**

@@ -12,6 +12,7 @@ import type { PluginEndpoint, SyncOptions } from '../../../netbox/settings.ts';
 import { allSettledOrThrow } from '../allSettledOrThrow.ts';
 import { type NetBoxClient, NetBoxRejectionError } from '../netboxClient.ts';
 import { netboxSyncMessages } from '../netboxSyncMessages.ts';
+import { relationId } from '../read/listRows.ts';
 import { readPluginRecordsOnce } from '../read/readNetBox.ts';
 import {
   defaultFields,
@@ -99,6 +100,7 @@ function toEndpoint({
   port,
   site,
   tenant,
+  netbox_cluster: cluster,
 }: Readonly<Record<string, unknown>>) {
   const text = (value: unknown): string | null => (typeof value === 'string' && value !== '' ? value : null);
   return {
@@ -106,6 +108,7 @@ function toEndpoint({
     name: text(name) ?? '',
     siteSlug: isRecord(site) ? text(site.slug) : null,
     tenantId: isRecord(tenant) && typeof tenant.id === 'number' ? tenant.id : null,
+    ...(cluster === undefined ? {} : { ownedClusterId: relationId.parse(cluster) }),
     addresses: [text(domain), isRecord(ip) ? text(ip.address) : null].flatMap((host) =>
       host === null ? [] : `${host.split('/', 1)[0]?.toLowerCase()}:${port ?? 8006}`,
     ),
@@ -162,7 +165,7 @@ async function listEndpoints(
   extraFields: readonly string[],
 ): Promise<Readonly<Record<string, unknown>>[] | NetBoxRejectionError | null> {
   try {
-    const fields = ['id,name,domain,ip_address,port,site,tenant', ...extraFields].join();
+    const fields = ['id,name,domain,ip_address,port,site,tenant,netbox_cluster', ...extraFields].join();
     return (await client.list('/plugins/proxbox/endpoints/proxmox/', [['fields', fields]])).filter(isRecord);
   } catch (error) {
     if (error instanceof NetBoxRejectionError) return error.status === 404 ? null : error;

@@ -9,11 +9,18 @@ import {
   type NetBoxKind,
   netBoxKinds,
 } from '../../../netbox/kinds.ts';
-import type { Change, FieldChange, NetBoxPlan, ValueToWrite } from '../../../netbox/reconcile/plan.ts';
+import type {
+  Change,
+  ClusterBinding,
+  FieldChange,
+  NetBoxPlan,
+  ValueToWrite,
+} from '../../../netbox/reconcile/plan.ts';
 import { allSettledOrThrow } from '../allSettledOrThrow.ts';
 import type { NetBoxClient } from '../netboxClient.ts';
 import { netboxSyncMessages } from '../netboxSyncMessages.ts';
 import { BatchWriter, type WriteFailure } from './batchWriter.ts';
+import { bindCluster } from './bindCluster.ts';
 import { forEachInWriteOrder, isWrittenExclusively } from './writeOrder.ts';
 
 /**
@@ -64,6 +71,7 @@ export async function writePlan(
 
 class PlanWriter {
   readonly #plan: NetBoxPlan;
+  readonly #client: NetBoxClient;
   readonly #batches: BatchWriter;
   readonly #options: WriteOptions;
   readonly #ids: Map<string, number>;
@@ -73,6 +81,7 @@ class PlanWriter {
 
   constructor(plan: NetBoxPlan, client: NetBoxClient, options: WriteOptions) {
     this.#plan = plan;
+    this.#client = client;
     this.#options = options;
     this.#batches = new BatchWriter(client, options.clock);
     this.#ids = new Map(plan.ids);
@@ -93,17 +102,17 @@ class PlanWriter {
       this.#remove(changesOfKind(kind).filter(({ action }) => action === 'remove'));
     for (const kind of kindsRemovedFirst) await remove(kind);
     await forEachInWriteOrder(changes, async (kind) => {
-      const matching = changesOfKind(kind);
-      const created = matching.filter(({ action }) => action === 'create');
+      for (const change of changesOfKind(kind))
+        if (change.binding !== undefined) await this.#bind(change, change.binding);
+      const matching = changesOfKind(kind).filter(
+        (change) => change.action !== 'remove' && !this.#failed.has(change),
+      );
+      const created = matching.filter((change) => this.#isMissing(change));
+      const updated = matching.filter((change) => !this.#isMissing(change));
       await this.#write(
         created.filter(({ rejectionNote }) => rejectionNote === undefined).map(immediatePart),
       );
-      await this.#write(
-        matching
-          .filter(({ action }) => action === 'update')
-          .map(immediatePart)
-          .filter(hasFields),
-      );
+      await this.#write(updated.map(immediatePart).filter(hasFields));
       // Possible duplicates go last, so that NetBox rejects the duplicate and not the change to the original.
       await this.#write(
         created.filter(({ rejectionNote }) => rejectionNote !== undefined).map(immediatePart),
@@ -125,11 +134,24 @@ class PlanWriter {
     };
   }
 
+  /** Whether an object is still to be created. One that the plugin has created is updated instead. */
+  #isMissing({ action, key }: Change): boolean {
+    return action === 'create' && !this.#ids.has(key);
+  }
+
+  async #bind(change: Change, binding: ClusterBinding): Promise<void> {
+    const body = this.#buildRequestBody(immediatePart(change), true);
+    if (body === null) return;
+    const result = await bindCluster(this.#client, binding, body.type);
+    if ('message' in result) this.#failed.set(change, result);
+    else this.#ids.set(change.key, result.clusterId).set(`pluginCluster:${change.cluster}`, result.recordId);
+  }
+
   /** Sends parts of one kind that are either all creations or all updates. */
   async #write(parts: readonly PartialChange[], isDeferred = false): Promise<void> {
     const [first] = parts;
     if (first === undefined) return;
-    const isCreation = !isDeferred && first.change.action === 'create';
+    const isCreation = !isDeferred && this.#isMissing(first.change);
     const sendable = parts.flatMap((part) => {
       const body = this.#buildRequestBody(part, isCreation);
       return body === null ? [] : [{ part, body }];

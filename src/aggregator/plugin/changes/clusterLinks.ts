@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { sourceInfoOf } from '../../../netbox/actual.ts';
+import { kindDefinitions } from '../../../netbox/kinds.ts';
 import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import type { NetBoxClient } from '../../netbox/netboxClient.ts';
 import {
@@ -27,22 +29,26 @@ export interface EndpointRegistration {
 const flag = z.boolean().nullable().catch(null);
 const endpointSchema = z.object({ id: z.number(), name: optionalText, enabled: flag, allow_writes: flag });
 const linkSchema = z.object({ endpoint: relationId, netbox_cluster: relationId });
+const clusterSchema = z.object({ id: z.number(), custom_fields: z.unknown() });
 
 /** Maps NetBox VMs to the aggregator's clusters, and checks each endpoint's write setting in NetBox. */
 export class ClusterLinks {
   readonly #registrations: readonly EndpointRegistration[];
   readonly #endpoints: readonly z.infer<typeof endpointSchema>[] | null;
   readonly #links: readonly z.infer<typeof linkSchema>[];
+  readonly #clusters: readonly z.infer<typeof clusterSchema>[];
 
   /** @param endpoints `null` if the token cannot view them */
   private constructor(
     registrations: readonly EndpointRegistration[],
     endpoints: readonly z.infer<typeof endpointSchema>[] | null,
     links: readonly z.infer<typeof linkSchema>[],
+    clusters: readonly z.infer<typeof clusterSchema>[],
   ) {
     this.#registrations = registrations;
     this.#endpoints = endpoints;
     this.#links = links;
+    this.#clusters = clusters;
   }
 
   /** @param client must use NetBox's main schema, so that a branch cannot enable writes for itself */
@@ -50,15 +56,16 @@ export class ClusterLinks {
     client: NetBoxClient,
     registrations: readonly EndpointRegistration[],
   ): Promise<ClusterLinks> {
-    const [endpoints, links] = await Promise.all([
+    const [endpoints, links, clusters] = await Promise.all([
       listRows(client, '/plugins/proxbox/endpoints/proxmox/', endpointSchema).catch((error: unknown) => {
         if (httpStatusOf(error) === 404) return [];
         if (httpStatusOf(error) === 403) return null;
         throw error;
       }),
       nullIfUnavailable(listRows(client, '/plugins/proxbox/proxmox-clusters/', linkSchema)),
+      nullIfUnavailable(listRows(client, kindDefinitions.cluster.path, clusterSchema)),
     ]);
-    return new ClusterLinks(registrations, endpoints, links ?? []);
+    return new ClusterLinks(registrations, endpoints, links ?? [], clusters ?? []);
   }
 
   /**
@@ -73,13 +80,22 @@ export class ClusterLinks {
     );
     const synced = this.#registrations.filter(({ cluster }) => !isNew && cluster === vm.synced?.cluster);
     const [first, ...others] = [
-      linked.map((id) => this.clusterKeyForEndpoint(id)),
+      linked.length > 0
+        ? linked.map((id) => this.clusterKeyForEndpoint(id))
+        : this.#syncedKeysOf(vm.cluster?.id),
       vm.state?.endpoint == null ? [] : [this.clusterKeyForEndpoint(vm.state.endpoint)],
       synced.map(({ cluster }) => cluster),
     ].filter((keys) => keys.length > 0);
     return first === undefined
       ? null
       : [...new Set(first)].filter((key) => others.every((keys) => keys.includes(key)));
+  }
+
+  /** Returns the registered key under which a NetBox cluster was synced, for a cluster that the plugin cannot link. */
+  #syncedKeysOf(clusterId: number | undefined): string[] {
+    const row = this.#clusters.find(({ id }) => id === clusterId);
+    const key = row === undefined ? null : sourceInfoOf({ kind: 'cluster', id: row.id, row })?.id;
+    return this.#registrations.flatMap(({ cluster }) => (cluster === key ? cluster : []));
   }
 
   /** Returns the key of a VM's cluster. @throws ChangeRejectedError unless there is exactly one */
