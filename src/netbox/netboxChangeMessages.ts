@@ -4,6 +4,8 @@ import { defineMessages } from '../base/messageCatalog.ts';
 export const netboxChangeMessages = defineMessages('netboxChange', {
   notInNetBox: 'not in NetBox',
   duplicateAddress: 'already assigned in NetBox and will be added only if duplicates are allowed',
+  restored: 'deleted by a merged branch, and restored from the change log',
+  restoredObjects: '{count} dependent {count:object|objects}',
   differs: 'differs from Proxmox',
   adopted: 'entered manually and now adopted',
   matchedByName: 'matched by name',

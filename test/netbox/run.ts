@@ -21,6 +21,7 @@ const files = [
   'vlans',
   'ownership',
   'dependents',
+  'deletedVms',
   'overwriteFlags',
   'takeover',
   'nodeNetwork',

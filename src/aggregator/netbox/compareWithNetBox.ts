@@ -5,10 +5,12 @@ import type { AdoptionPredicate } from '../../netbox/matching/match.ts';
 import { withClusterBinding } from '../../netbox/reconcile/clusterBinding.ts';
 import type { NetBoxPlan } from '../../netbox/reconcile/plan.ts';
 import { reconcile } from '../../netbox/reconcile/reconcile.ts';
+import { withRestorations } from '../../netbox/reconcile/restoration.ts';
 import type { PluginEndpoint } from '../../netbox/settings.ts';
 import type { FleetSource } from '../../netbox/source.ts';
 import { withoutDisabledModes } from '../../netbox/syncModes.ts';
 import { allSettledOrThrow } from './allSettledOrThrow.ts';
+import { findRestorations } from './deletedVms/findRestorations.ts';
 import type { NetBoxClient } from './netboxClient.ts';
 import { readRelease } from './openNetBox.ts';
 import { matchClusterEndpoints, readPluginEndpoints } from './pluginSettings/pluginEndpoints.ts';
@@ -168,6 +170,8 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     : draft;
   for (const cluster of clusters)
     plan = withClusterBinding(plan, cluster, settings.endpoints?.get(cluster.key), actual);
+  if (registeredEndpoints !== null)
+    plan = withRestorations(plan, await findRestorations(client, plan, desired, actual));
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
     plan: withoutDisabledModes(

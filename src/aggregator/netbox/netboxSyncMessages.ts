@@ -48,6 +48,11 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
 
   bindingFailed:
     'The plugin did not create the cluster: {reason} Make sure that its Proxmox endpoint is enabled, that the token can change that endpoint, and that this first sync does not write to a branch.',
+  objectNotRestored: 'NetBox rejected the former {type} {id} ({reason}).',
+  restorationIncomplete:
+    "Not all of the VM's former data was restored. {problems} Enter the missing values from NetBox's change log.",
+  restorationPending:
+    "Not all of the VM's former data was restored. {problems} Allow the token to view, add and change these objects. The next sync will try again.",
   noResult: 'NetBox returned no result for this object.',
   deletedDuringSync: 'The object was deleted in NetBox during the sync. The next sync will create it again.',
   objectPartiallyWritten: 'The object was only partially written: {reason}',

@@ -252,6 +252,7 @@ export class ObjectDiff {
       ...(uuid == null ? {} : { uuid }),
       ...(typeof part === 'string' ? { part } : {}),
       ...(attempted.length === 0 ? {} : { attempted }),
+      ...(before.restoring === undefined ? {} : { restoring: before.restoring }),
     };
   }
 

@@ -31,6 +31,7 @@ export function recordedOwnership(object: ActualObject): Ownership | null {
     ...(typeof record.uuid === 'string' ? { uuid: record.uuid } : {}),
     ...(typeof record.part === 'string' ? { part: record.part } : {}),
     ...(Array.isArray(record.attempted) ? { attempted: strings(record.attempted) } : {}),
+    ...(typeof record.restoring === 'number' ? { restoring: record.restoring } : {}),
   };
 }
 

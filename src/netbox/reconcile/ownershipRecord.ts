@@ -24,4 +24,6 @@ export interface Ownership {
   readonly part?: string;
   /** The addresses of an interface that the sync has already tried to create as duplicates. */
   readonly attempted?: readonly string[];
+  /** For a VM whose data is not restored completely yet: the ID of its deletion in the change log. */
+  readonly restoring?: number;
 }

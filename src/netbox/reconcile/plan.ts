@@ -40,6 +40,23 @@ export interface Change {
   readonly prerequisiteKeys?: readonly string[];
   /** For a new cluster that the plugin must create, because it links no other. */
   readonly binding?: ClusterBinding;
+  /** For a VM that a merged branch deleted: the data that it gets back. */
+  readonly deletedVm?: DeletedVm;
+}
+
+/** An object as NetBox's change log recorded it before its deletion. Relations are IDs, and object types are names. */
+export interface DeletedObject {
+  readonly type: string;
+  readonly id: number;
+  readonly values: Readonly<Record<string, unknown>>;
+}
+
+/** A deleted VM with the objects that NetBox deleted along with it. */
+export interface DeletedVm extends DeletedObject {
+  /** ID of the deletion in the change log. */
+  readonly changeId: number;
+  /** Owners come before the objects that refer to them. */
+  readonly parts: readonly DeletedObject[];
 }
 
 /** The values with which the plugin creates a cluster for one of its endpoints. */

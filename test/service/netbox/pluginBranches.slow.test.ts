@@ -164,26 +164,31 @@ describe('a NetBox branch that is applied to Proxmox', () => {
     assert.equal(world.guests('lab').has(105), true);
   });
 
-  for (const [when, forbiddenPath, requesters] of [
-    ['the change log', '', 'mira, tom (via netbox)'],
-    ["the branch's owner if the change log is hidden", '/core/object-changes/', 'mira, eva (via netbox)'],
-  ] as const)
-    it(`takes the author of a deletion from ${when}`, async () => {
-      world.branch.owner = 'eva';
-      world.branch.forbidden.add(forbiddenPath);
-      world.branch.delete(vmsPath, await world.vm('old-wiki'), 'tom');
-      await world.plan();
-      // A squash merge logs every change under the merging user.
-      for (const entry of world.branch.changeLog) entry.user_name = 'mira';
-      const lost = {
-        op: 'delete',
-        status: 'failed',
-        message: 'Deleted VM ChangeDiff does not contain a Proxmox VMID.',
-      };
-      world.branch.merge({ state: 'failed', per_vm_results: { 'old-wiki': lost } });
-      await eventually(requests, (filed) => filed.length > 0);
-      assert.equal((await requests())[0]?.requested_by, requesters);
-    });
+  it('blocks a deletion whose records the token cannot see', async () => {
+    world.branch.delete(vmsPath, await world.vm('old-wiki'));
+    for (const path of ['/core/object-changes/', '/plugins/proxbox/apply-jobs/']) {
+      world.branch.forbidden.add(path);
+      assert.equal((await world.plan()).verdicts[0]?.reason, 'changes_unknown');
+      world.branch.forbidden.clear();
+    }
+    assert.equal((await world.plan()).permitted, true);
+  });
+
+  it('takes the author of a deletion from the change log', async () => {
+    world.branch.owner = 'eva';
+    world.branch.delete(vmsPath, await world.vm('old-wiki'), 'tom');
+    await world.plan();
+    // A squash merge logs every change under the merging user.
+    for (const entry of world.branch.changeLog) entry.user_name = 'mira';
+    const lost = {
+      op: 'delete',
+      status: 'failed',
+      message: 'Deleted VM ChangeDiff does not contain a Proxmox VMID.',
+    };
+    world.branch.merge({ state: 'failed', per_vm_results: { 'old-wiki': lost } });
+    await eventually(requests, (filed) => filed.length > 0);
+    assert.equal((await requests())[0]?.requested_by, 'mira, tom (via netbox)');
+  });
 
   it('applies start on boot, and names every other changed field', async () => {
     const wiki = await world.vm('old-wiki');

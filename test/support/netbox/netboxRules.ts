@@ -55,6 +55,7 @@ export function checkRules(path: string, row: Row, before: Row | null, tables: T
     case '/ipam/vlans/':
     case '/ipam/vrfs/':
     case '/ipam/services/':
+    case '/extras/journal-entries/':
     case '/dcim/mac-addresses/':
       return null;
     case '/extras/custom-fields/':

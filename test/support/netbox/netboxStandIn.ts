@@ -11,7 +11,7 @@ import {
   settingsPath,
 } from './netboxFields.ts';
 import { NetBoxApiError, type Row } from './netboxRow.ts';
-import { NetBoxTables } from './netboxTables.ts';
+import { NetBoxTables, objectTypes } from './netboxTables.ts';
 
 /** A fake NetBox server for tests. */
 
@@ -140,8 +140,14 @@ export function handleRequest(
     };
     return { status: 200, body: { 'netbox-version': `${release}.3`, plugins } };
   }
-  if (request.path === '/core/jobs/') return { status: 200, body: page(tables.jobs, query, {}) };
-  if (emptyRoutes.includes(request.path)) return { status: 200, body: page([], query, {}) };
+  const lists: Readonly<Record<string, readonly Row[]>> = {
+    '/core/jobs/': tables.jobs,
+    '/core/object-changes/': tables.changeLog,
+    '/core/object-types/': objectTypeRows,
+    ...(hasPlugin ? { [`${pluginPath}/apply-jobs/`]: tables.applyJobs } : {}),
+  };
+  const list = emptyRoutes.includes(request.path) ? [] : lists[request.path];
+  if (list !== undefined) return { status: 200, body: page(list, query, {}) };
   if (hasBranches && request.path === branchPath) return branches(request, tables);
   const [, endpointId] = /\/endpoints\/proxmox\/(\d+)\/sync-cluster\/$/.exec(request.path) ?? [];
   if (endpointId !== undefined && tables.protectsClusterLinks)
@@ -165,6 +171,8 @@ export function handleRequest(
       case 'GET':
         return { status: 200, body: page(tables.list(request.path), query, fields) };
       case 'POST':
+        if (!Array.isArray(request.body))
+          return { status: 201, body: createOne(tables, request.path, request.body as Row) };
         return {
           status: 201,
           body: tables.create(request.path, written(), isRequestedField('custom_fields')),
@@ -186,6 +194,24 @@ function respond(handle: () => ApiResponse): ApiResponse {
   } catch (error) {
     if (error instanceof NetBoxApiError) return { status: error.status, body: error.body };
     throw error;
+  }
+}
+
+const objectTypeRows = Object.values(objectTypes).map((name, index) => {
+  const [app, model] = name.split('.');
+  return { id: index + 1, app_label: app, model };
+});
+
+/** A request with one object gets that object, or its errors by field. */
+function createOne(tables: NetBoxTables, path: string, body: Row): Row | undefined {
+  try {
+    return tables.create(path, [body])[0];
+  } catch (error) {
+    if (!(error instanceof NetBoxApiError) || error.status !== 400) throw error;
+    throw new NetBoxApiError(
+      400,
+      Array.isArray(error.body) ? error.body[0] : (error.body as { errors: Row[] }).errors[0]?.errors,
+    );
   }
 }
 

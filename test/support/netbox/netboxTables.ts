@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { type FieldSchema, netboxFields, type PluginVersion } from './netboxFields.ts';
 import { NetBoxApiError, type Row, type TableView } from './netboxRow.ts';
 import { checkRules } from './netboxRules.ts';
@@ -5,7 +6,10 @@ import { checkRules } from './netboxRules.ts';
 type FieldErrors = Record<string, unknown>;
 
 /** NetBox's object type names, by API path. */
-const objectTypes: Readonly<Record<string, string>> = {
+export const objectTypes: Readonly<Record<string, string>> = {
+  '/dcim/mac-addresses/': 'dcim.macaddress',
+  '/ipam/services/': 'ipam.service',
+  '/extras/journal-entries/': 'extras.journalentry',
   '/virtualization/clusters/': 'virtualization.cluster',
   '/virtualization/virtual-machines/': 'virtualization.virtualmachine',
   '/virtualization/interfaces/': 'virtualization.vminterface',
@@ -25,6 +29,10 @@ export class NetBoxTables implements TableView {
   readonly branches: Row[] = [];
   /** Background jobs, as NetBox lists them. */
   readonly jobs: Row[] = [];
+  /** The plugin's apply jobs. */
+  readonly applyJobs: Row[] = [];
+  /** The change log, which has only the deletions here. */
+  readonly changeLog: Row[] = [];
   enforcesGlobalUnique = true;
   /** Emulates a permission constraint: lists contain only the rows for which this returns `true`. */
   isVisible: (path: string, row: Row) => boolean = () => true;
@@ -124,10 +132,35 @@ export class NetBoxTables implements TableView {
     );
     try {
       for (const { id } of bodies) this.#removeOne(path, Number(id));
+      const request = {
+        request_id: randomUUID(),
+        time: new Date().toISOString(),
+        action: { value: 'delete' },
+      };
+      for (const [route, type] of Object.entries(objectTypes))
+        for (const { id, ...row } of before.get(route)?.values() ?? [])
+          if (this.get(route, id) === undefined)
+            this.changeLog.push({
+              id: this.changeLog.length + 1,
+              ...request,
+              changed_object_type: type,
+              changed_object_id: id,
+              prechange_data: this.#toLogged(row),
+            });
     } catch (error) {
       for (const [route, table] of before) this.rows.set(route, table);
       throw error;
     }
+  }
+
+  /** The change log has tags by name, object types by ID, and ports as JSON text. */
+  #toLogged(row: Row): Row {
+    const convert = (name: string, value: unknown): unknown => {
+      if (name === 'tags') return (value as number[]).map((id) => this.get('/extras/tags/', id)?.name);
+      if (name.endsWith('object_type')) return Object.values(objectTypes).indexOf(String(value)) + 1;
+      return name === 'ports' ? JSON.stringify(value) : value;
+    };
+    return Object.fromEntries(Object.entries(row).map(([name, value]) => [name, convert(name, value)]));
   }
 
   /** Deletes an object and its dependents, and clears optional references to it. */
@@ -221,6 +254,11 @@ export class NetBoxTables implements TableView {
         return typeof value === 'number' && this.get(fieldSchema.to ?? '', value) !== undefined
           ? null
           : [`Related object not found using the provided numeric ID: ${value}`];
+      case 'list':
+        return Array.isArray(value) &&
+          value.every((id) => fieldSchema.to === undefined || this.get(fieldSchema.to, id) !== undefined)
+          ? null
+          : ['Not a valid list.'];
       case 'tags':
         if (Array.isArray(value) && value.some((id) => this.#isRestricted(id, path)))
           return ['A tag cannot be assigned to this type of object.'];

@@ -12,12 +12,14 @@ import {
 import type {
   Change,
   ClusterBinding,
+  DeletedVm,
   FieldChange,
   NetBoxPlan,
   ValueToWrite,
 } from '../../../netbox/reconcile/plan.ts';
 import { allSettledOrThrow } from '../allSettledOrThrow.ts';
-import type { NetBoxClient } from '../netboxClient.ts';
+import { VmRestorer } from '../deletedVms/vmRestorer.ts';
+import { type NetBoxClient, NetBoxRejectionError } from '../netboxClient.ts';
 import { netboxSyncMessages } from '../netboxSyncMessages.ts';
 import { BatchWriter, type WriteFailure } from './batchWriter.ts';
 import { bindCluster } from './bindCluster.ts';
@@ -105,7 +107,7 @@ class PlanWriter {
       for (const change of changesOfKind(kind))
         if (change.binding !== undefined) await this.#bind(change, change.binding);
       const matching = changesOfKind(kind).filter(
-        (change) => change.action !== 'remove' && !this.#failed.has(change),
+        (change) => change.action !== 'remove' && change.deletedVm === undefined && !this.#failed.has(change),
       );
       const created = matching.filter((change) => this.#isMissing(change));
       const updated = matching.filter((change) => !this.#isMissing(change));
@@ -117,6 +119,8 @@ class PlanWriter {
       await this.#write(
         created.filter(({ rejectionNote }) => rejectionNote !== undefined).map(immediatePart),
       );
+      for (const change of changesOfKind(kind))
+        if (change.deletedVm !== undefined) await this.#restore(change, change.deletedVm);
       this.#reportProgress();
     });
     await allSettledOrThrow(
@@ -145,6 +149,22 @@ class PlanWriter {
     const result = await bindCluster(this.#client, binding, body.type);
     if ('message' in result) this.#failed.set(change, result);
     else this.#ids.set(change.key, result.clusterId).set(`pluginCluster:${change.cluster}`, result.recordId);
+  }
+
+  async #restore(change: Change, deletedVm: DeletedVm): Promise<void> {
+    const body = this.#buildRequestBody(immediatePart(change), true);
+    if (body === null) return;
+    const restorer = new VmRestorer(this.#client, deletedVm, this.#options.message);
+    try {
+      const id = change.id ?? (await restorer.createVm(body));
+      this.#ids.set(change.key, id);
+      const message = await restorer.restoreParts(id);
+      if (message === null) this.#done.add(change);
+      else this.#failed.set(change, { message });
+    } catch (error) {
+      if (!(error instanceof NetBoxRejectionError)) throw error;
+      this.#failed.set(change, { message: error.message });
+    }
   }
 
   /** Sends parts of one kind that are either all creations or all updates. */

@@ -1,7 +1,6 @@
 import {
   defineFindings,
   informs,
-  losesData,
   uncheckedDetail,
   weakens,
 } from '../../../contract/operate/findingCatalog.ts';
@@ -86,11 +85,8 @@ export const branchChangeMessages = defineFindings('branchChange', {
     'The metadata block stays',
     'The metadata block in the notes will not be updated.',
   ),
-  authorUnknown: uncheckedDetail(
-    'Author',
-    'Not checked',
-    "NetBox does not reveal who deleted the VM, so the branch's owner counts as a requester. Allow the NetBox token to view object changes.",
-  ),
+  deletionHidden:
+    "{vm} cannot be deleted, because its approval request and its data after a rejection depend on records that the NetBox token cannot see. Allow the token to view object changes and the plugin's apply jobs.",
   unsupportedChange:
     'The NetBox plugin can only create, update and delete guests. Use an intent document for other changes.',
   statusNotApplied: 'The guest will not be started or stopped to match its status in NetBox.',
@@ -104,10 +100,10 @@ export const branchChangeMessages = defineFindings('branchChange', {
     '{field} {actual} will be overwritten',
     'Proxmox has {field} {actual}, but the branch started from {expected}. The value from the branch replaces it.',
   ),
-  netboxDataDeleted: losesData(
+  netboxDataDeleted: informs(
     'NetBox',
-    'Its NetBox data will be deleted before any approval',
-    'The merge deletes the VM from NetBox before any approval. Data that only NetBox has, such as its tenant and comments, will not return if the request is rejected.',
+    'Deleted before any approval',
+    'The merge deletes the VM from NetBox before any approval. While the guest exists, the next sync will restore the VM with its data, except for images.',
   ),
   notMigrated: 'The guest will not be migrated.',
 
@@ -125,8 +121,6 @@ export const branchChangeMessages = defineFindings('branchChange', {
   clearValue: '{key} to none',
   planSummary: '{created} to create, {updated} to update, {deleted} to delete after approval.',
   planBlocked: '{count} {count:change is|changes are} blocked.',
-  applyJobsForbidden:
-    "The NetBox token cannot view the plugin's apply jobs. Request the deletions in the Proxbox extension after the merge.",
   vmidNotSaved:
     'VMID {vmid} could not be recorded in NetBox ({reason}). Adopt the virtual machine in the next sync.',
   partsNotAdopted:

@@ -8,7 +8,7 @@ import { type IntentDiff, parseDiff } from '../../../contract/intent/diff.ts';
 import type { PlanReply, PlanVerdict } from '../../../contract/intent/plan.ts';
 import type { ApplyRequest, IntentRun, RunItem } from '../../../contract/intent/run.ts';
 import { diffsHash } from '../../changes/checks/documentEntries/planHash.ts';
-import { blocked, warning } from '../../changes/checks/findings/checkResult.ts';
+import { blocked } from '../../changes/checks/findings/checkResult.ts';
 import { toWireRun } from '../../changes/execution/runs/runView.ts';
 import { ChangeRejectedError } from '../../changes/facts/changeRejectedError.ts';
 import type { IntentCluster } from '../../changes/facts/clusterAccess.ts';
@@ -85,6 +85,14 @@ export class PluginChanges implements Disposable {
       ) => verdicts.push(rejectedVerdict(diff, index, blocked(reason, detail)));
       for (const change of rejected) reject(change, change.rejection);
       const deletions: PlannedDeletion[] = [];
+      let jobs: Promise<ApplyJob[] | null> | undefined;
+      const readJobs = (): Promise<ApplyJob[] | null> => {
+        jobs ??= resolver
+          .mainClient()
+          .then((client) => readApplyJobs(client, 'branch_id', branchId ?? 0))
+          .catch(() => null);
+        return jobs;
+      };
       const planCluster = async (cluster: IntentCluster, changes: readonly Indexed<ResolvedChange>[]) => {
         const results = await completeChanges(changes, resolver, new Set(this.#reserved.get(cluster.key)));
         const completedChanges = changes.flatMap((change, position) => {
@@ -102,19 +110,21 @@ export class PluginChanges implements Disposable {
         for (const [position, { diff, index, source, warnings }] of completedChanges.entries()) {
           const verdict = plan.verdicts[position];
           if (verdict === undefined) continue;
-          const findings = [...warnings];
           if (diff.op === 'delete' && verdict.verdict !== 'blocked' && 'vm' in source) {
             // Only the branch's own change log is certain to name the author, and it cannot be read after the merge.
             const authors = await readDeletionAuthors(source.client, source.vm.id);
-            if (authors.length === 0)
-              findings.push(warning('author_unknown', branchChangeMessages.authorUnknown.finding()));
             const { name } = source.vm;
+            if (authors.length === 0 || (await readJobs()) === null) {
+              const finding = blocked('changes_unknown', branchChangeMessages.deletionHidden({ vm: name }));
+              verdicts.push(rejectedVerdict(diff, index, finding));
+              continue;
+            }
             deletions.push({
               name,
-              createRequest: (job) => this.#requestDeletion(cluster, { diff, name, authors }, job, actor),
+              createRequest: (job) => this.#requestDeletion(cluster, { diff, authors }, job, actor),
             });
           }
-          verdicts.push(verdictForPlugin({ ...verdict, index }, cluster.key, findings));
+          verdicts.push(verdictForPlugin({ ...verdict, index }, cluster.key, warnings));
         }
         return plan;
       };
@@ -129,12 +139,9 @@ export class PluginChanges implements Disposable {
         ...combined,
         summary: joinSentences(combined.summary, describeUnsentParts(branchChanges)),
       };
-      if (!plan.permitted || branchId === null || deletions.length === 0) return plan;
-      const jobs = await readApplyJobs(await resolver.mainClient(), 'branch_id', branchId).catch(() => null);
-      if (jobs !== null) this.#merges.watch(branchId, deletions, jobs);
-      return jobs === null
-        ? { ...plan, summary: joinSentences(plan.summary, branchChangeMessages.applyJobsForbidden()) }
-        : plan;
+      if (plan.permitted && branchId !== null && deletions.length > 0)
+        this.#merges.watch(branchId, deletions, (await readJobs()) ?? []);
+      return plan;
     });
   }
 
@@ -257,11 +264,7 @@ export class PluginChanges implements Disposable {
    */
   async #requestDeletion(
     cluster: IntentCluster,
-    {
-      diff,
-      name,
-      authors,
-    }: { readonly diff: IntentDiff; readonly name: string; readonly authors: readonly string[] },
+    { diff, authors }: { readonly diff: IntentDiff; readonly authors: readonly string[] },
     job: ApplyJob,
     planner: IntentActor,
   ): Promise<void> {
@@ -270,12 +273,10 @@ export class PluginChanges implements Disposable {
     const reason = branchChangeMessages.deletedByMerge({
       branch: plainText(job.branch_name ?? String(job.branch_id), 100),
     });
-    const requester = await this.#withResolver(async (resolver) =>
-      onBehalfOf(
-        actor,
-        await resolver.mergedBy(job.run_uuid),
-        authors.length > 0 ? authors : await resolver.deletedBy(job.run_uuid, [name]),
-      ),
+    const requester = onBehalfOf(
+      actor,
+      await this.#withResolver((resolver) => resolver.mergedBy(job.run_uuid)),
+      authors,
     );
     await this.#options.intent.apply.start(cluster, requester, {
       runUuid: `${job.run_uuid}.delete-${diff.netbox_id}`,
