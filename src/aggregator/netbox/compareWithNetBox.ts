@@ -170,8 +170,12 @@ export async function compareWithNetBox(options: ComparisonOptions): Promise<Com
     : draft;
   for (const cluster of clusters)
     plan = withClusterBinding(plan, cluster, settings.endpoints?.get(cluster.key), actual);
+  // A branch has a change log of its own.
   if (registeredEndpoints !== null)
-    plan = withRestorations(plan, await findRestorations(client, plan, desired, actual));
+    plan = withRestorations(
+      plan,
+      await client.inMainSchema(() => findRestorations(client, plan, desired, actual)),
+    );
   const templates = new Set(records.guests.filter(({ template }) => template).map(subjectOfGuest));
   return {
     plan: withoutDisabledModes(

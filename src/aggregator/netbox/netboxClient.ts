@@ -100,6 +100,17 @@ export class NetBoxClient implements Disposable {
     this.#branch = schemaId;
   }
 
+  /** Sends the requests of some work to the main schema. No other request may start until it has ended. */
+  async inMainSchema<T>(work: () => Promise<T>): Promise<T> {
+    const branch = this.#branch;
+    this.#branch = null;
+    try {
+      return await work();
+    } finally {
+      this.#branch = branch;
+    }
+  }
+
   /** Makes all further writes fail once this lock is lost. */
   useLock(lock: SyncLock): void {
     this.#lock = lock;

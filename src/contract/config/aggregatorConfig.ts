@@ -124,7 +124,7 @@ export const netboxPluginConfigSchema = z
       .url({ protocol: /^https?$/ })
       .optional()
       .describe(
-        "NetBox's address in the browser, for the plugin's Backend Logs page. Anyone who can reach the aggregator can then read that log without a key.",
+        "NetBox's address in the browser, for the Backend Logs page of a plugin before 0.0.33.post6. Anyone who can reach the aggregator can then read that log without a key.",
       ),
   })
   .refine((plugin) => (plugin.encryptionKey === undefined) !== (plugin.encryptionKeyEnv === undefined), {

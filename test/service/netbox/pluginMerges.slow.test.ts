@@ -63,6 +63,18 @@ for (const version of pluginVersions)
       assert.equal(await reason(), isOld ? 'permitted' : 'node_missing');
       addIntent(web, { target_node: 'pve1' });
       assert.equal(await reason(), 'permitted');
+      for (const node of ['pve1', 'pve2']) {
+        const intent = Object.assign(world.branch.intents[0] ?? {}, { target_node: node });
+        world.branch.changes[1] = {
+          ...world.branch.changes[0],
+          object_type: 'netbox_proxbox.proxmoxvmintent',
+          original_data: null,
+          current_data: null,
+          modified_data: { ...intent, virtual_machine: web },
+        };
+        const { message } = (await world.plan()).verdicts[0] ?? assert.fail();
+        assert.equal(message?.includes(branchChangeMessages.notMigrated()), node === 'pve2');
+      }
     });
 
     it('finds the cluster of a new VM without the link of the plugin', async () => {

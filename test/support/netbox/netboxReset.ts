@@ -1,10 +1,15 @@
 import pg from 'pg';
 
-/** Returns SQL that runs a statement for each matching table of NetBox. `%1$I` is replaced with the table name. */
+/**
+ * Returns SQL that runs a statement for each matching table of NetBox. `%1$I` is replaced with the table name, and
+ * `%2$s` with its columns, except the generated ones.
+ */
 const forEachTable = (statement: string, condition = 'true'): string => `
   do $$ declare name text; begin
     for name in select tablename from pg_tables where schemaname = 'public' and ${condition} loop
-      execute format('${statement}', name);
+      execute format('${statement}', name, (
+        select string_agg(quote_ident(attname), ',') from pg_attribute
+        where attrelid = format('public.%I', name)::regclass and attnum > 0 and not attisdropped and attgenerated = ''));
     end loop;
   end $$;`;
 
@@ -29,7 +34,7 @@ export async function resetNetBox(database: string, empty: () => Promise<void>):
         ? `create schema emptied; ${forEachTable('create table emptied.%1$I as table public.%1$I')}`
         : // No triggers, so that the order of the tables does not matter.
           `set session_replication_role = replica;
-          ${forEachTable('delete from public.%1$I; insert into public.%1$I table emptied.%1$I', isUsed)}`,
+          ${forEachTable('delete from public.%1$I; insert into public.%1$I (%2$s) select %2$s from emptied.%1$I', isUsed)}`,
     );
   } finally {
     await client.end();

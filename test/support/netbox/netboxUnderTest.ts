@@ -68,7 +68,7 @@ export function netboxTargets(): NetBoxTarget[] {
   ];
 }
 
-/** Returns the targets that have the netbox-proxbox plugin. The real NetBox must have it installed. */
+/** Returns the targets that have the netbox-proxbox plugin. */
 export function netboxTargetsWithPlugin(): NetBoxTarget[] {
   const standIns = pluginVersions.map(
     (pluginVersion): NetBoxTarget => [
@@ -76,7 +76,7 @@ export function netboxTargetsWithPlugin(): NetBoxTarget[] {
       () => startStandIn({ hasPlugin: true, pluginVersion }),
     ],
   );
-  return [...standIns, ...realNetBoxTargets()];
+  return [...standIns, ...realNetBoxTargets('a real NetBox with the plugin')];
 }
 
 /**
@@ -101,9 +101,9 @@ export function describeOnNetBox(
     });
 }
 
-function realNetBoxTargets(): NetBoxTarget[] {
+function realNetBoxTargets(name = 'a real NetBox'): NetBoxTarget[] {
   const real = realNetBox();
-  return real === null ? [] : [['a real NetBox', async () => useRealNetBox(real)]];
+  return real === null ? [] : [[name, async () => useRealNetBox(real)]];
 }
 
 function createHttpAccess({ url, token }: { readonly url: string; readonly token: string }) {

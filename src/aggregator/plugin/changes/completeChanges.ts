@@ -117,7 +117,14 @@ async function complete(
   const vmid = vmidOf(vm) ?? 0;
   const guest = await resolver.liveGuest(cluster, vmid);
   const live = guest?.values ?? {};
-  const { payload, warnings } = completeUpdate(provided, { vm, kind, parts, changes, live });
+  const { payload, warnings } = completeUpdate(provided, {
+    vm,
+    kind,
+    parts,
+    changes,
+    node: guest?.node ?? null,
+    live,
+  });
   const notes = mergeNotes(descriptionChange(provided.description, vm, changes), live.description ?? '');
   const tags = mergeTags(await readTagChanges(source, changes), live.tags ?? '');
   if (isBeforeMerge && guest !== null && Object.keys({ ...payload, ...tags, ...notes.fields }).length > 0) {

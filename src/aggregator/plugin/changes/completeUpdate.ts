@@ -22,6 +22,8 @@ export interface UpdateContext {
   readonly kind: GuestKind;
   readonly parts: VmParts;
   readonly changes: BranchChanges;
+  /** The guest's node, or `null` if the guest does not exist. */
+  readonly node: string | null;
   /** The guest's configuration. */
   readonly live: Readonly<Record<string, string>>;
 }
@@ -119,8 +121,9 @@ function changedDisk(
   return { key, size_gib: mbToGib(size), ...(storage === undefined ? {} : { storage }) };
 }
 
-function unappliedChanges({ vm, changes }: UpdateContext): string[] {
-  const hasTargetNodeChanged = isIntentChanged(vm, changes, 'target_node');
+function unappliedChanges({ vm, parts, changes, node }: UpdateContext): string[] {
+  const hasTargetNodeChanged =
+    isIntentChanged(vm, changes, 'target_node') && parts.intent?.target_node !== node;
   const findings: readonly [boolean, string][] = [
     [changes.isChanged('vm', vm.id, 'status'), branchChangeMessages.statusNotApplied()],
     [hasTargetNodeChanged || changes.isChanged('vm', vm.id, 'device'), branchChangeMessages.notMigrated()],

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
 import pg from 'pg';
+import type { NetBoxClient } from '../../../../src/aggregator/netbox/netboxClient.ts';
+import { openNetBox } from '../../../../src/aggregator/netbox/openNetBox.ts';
+import type { ResolvedNetBox } from '../../../../src/aggregator/netbox/resolveNetBox.ts';
 import {
   assignedToInterface,
   paths,
@@ -139,6 +142,21 @@ for (const [target, start] of netboxTargetsWithPlugin()) {
     });
 
     if (isReal) return;
+
+    it('gets its data back in the branch that a sync writes to', async () => {
+      const standIn = netbox.standIn ?? assert.fail();
+      await addApplyJob(netbox);
+      standIn.intercept = ({ path, branch }) =>
+        branch !== null && path === '/core/object-changes/' ? { status: 200, body: '{"results":[]}' } : null;
+      const openClient = (config: ResolvedNetBox): NetBoxClient => {
+        const client = openNetBox(config, () => new Uint8Array());
+        client.useBranch('abcd1234');
+        return client;
+      };
+      await update({ ...netbox, openClient }, fleet);
+      const { branch } = standIn.requests.findLast(({ method }) => method === 'POST') ?? assert.fail();
+      assert.deepEqual([await userData(), branch], [restored(), 'abcd1234']);
+    });
 
     it('gets the rest back once the token may add it, without duplicates', async () => {
       const standIn = netbox.standIn ?? assert.fail();
