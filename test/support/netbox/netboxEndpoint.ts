@@ -3,11 +3,13 @@ import type { SimulatedCluster } from '../../../src/simulator/simulator.ts';
 import { buildCluster } from '../fleetBuilders.ts';
 import { pluginPath } from './netboxFields.ts';
 import { fleetOf, type TestFleetOptions } from './netboxFleet.ts';
+import type { Row } from './netboxRow.ts';
 import type { NetBoxUnderTest } from './netboxUnderTest.ts';
 
 /** Creates Proxmox endpoints and jobs of the NetBox plugin for tests. */
 
 export const endpointHost = 'pve1.example.net';
+const clustersPath = '/virtualization/clusters/';
 
 /** Registers the cluster of {@link registeredFleet} with the plugin, and returns the endpoint ID. */
 export function registerEndpoint(netbox: NetBoxUnderTest, overrides: object = {}): Promise<number> {
@@ -21,6 +23,28 @@ export function registerEndpoint(netbox: NetBoxUnderTest, overrides: object = {}
     token_value: '00000000-0000-0000-0000-000000000000',
     ...overrides,
   });
+}
+
+/** Creates a cluster that is linked to an endpoint as the cluster `prod`, in the way that the plugin's version allows. */
+export async function putLinkedCluster(
+  netbox: NetBoxUnderTest,
+  endpoint: number,
+  fields: Row,
+): Promise<number> {
+  const record = { name: 'prod', mode: 'cluster' };
+  const [row = {}] = await netbox.all(`${pluginPath}/endpoints/proxmox/`);
+  if (!('netbox_cluster' in row)) {
+    const id = await netbox.put(clustersPath, fields);
+    await netbox.put(`${pluginPath}/proxmox-clusters/`, { ...record, endpoint, netbox_cluster: id });
+    return id;
+  }
+  await netbox.post(`${pluginPath}/endpoints/proxmox/${endpoint}/sync-cluster/`, {
+    ...record,
+    cluster_type: fields.type,
+  });
+  const id = Number((await netbox.getByName(clustersPath, record.name)).id);
+  await netbox.change(clustersPath, id, fields);
+  return id;
 }
 
 /** Registers simulated clusters with the plugin, and returns their endpoint IDs. */

@@ -21,6 +21,8 @@ export interface NetBoxUnderTest {
   readonly openClient?: (config: ResolvedNetBox) => NetBoxClient;
   /** Creates an object and returns its ID. */
   put(path: string, fields: Row): Promise<number>;
+  /** Calls an action. */
+  post(path: string, body: Row): Promise<unknown>;
   change(path: string, id: number, fields: Row): Promise<void>;
   remove(path: string, id: number): Promise<void>;
   all(path: string): Promise<Row[]>;
@@ -129,6 +131,7 @@ export function createAccess(call: (method: string, path: string, body?: unknown
   return {
     all,
     put: async (path: string, fields: Row) => Number(((await call('POST', path, [fields])) as Row[])[0]?.id),
+    post: (path: string, body: Row) => call('POST', path, body),
     change: async (path: string, id: number, fields: Row) => {
       await call('PATCH', path, [{ id, ...fields }]);
     },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { netboxChangeMessages } from '../../../../src/netbox/netboxChangeMessages.ts';
 import { buildCluster } from '../../../support/fleetBuilders.ts';
+import { putLinkedCluster } from '../../../support/netbox/netboxEndpoint.ts';
 import { fleetOf, update } from '../../../support/netbox/netboxFleet.ts';
 import {
   type NetBoxUnderTest,
@@ -93,7 +94,7 @@ for (const [target, start] of netboxTargetsWithPlugin())
       const tag = await netbox.put('/extras/tags/', { name: 'Proxbox', slug: 'proxbox' });
       const site = await netbox.put('/dcim/sites/', { name: 'Berlin', slug: 'berlin' });
       const type = await netbox.put('/virtualization/cluster-types/', { name: 'Cluster', slug: 'cluster' });
-      const cluster = await netbox.put(clusters, {
+      const cluster = await putLinkedCluster(netbox, endpoint, {
         name: 'Berlin 1',
         type,
         scope_type: 'dcim.site',
@@ -105,12 +106,6 @@ for (const [target, start] of netboxTargetsWithPlugin())
         site,
         device_type: await netbox.put('/dcim/device-types/', { model: 'R650', slug: 'r650', manufacturer }),
         role: await netbox.put('/dcim/device-roles/', { name: 'Server', slug: 'server' }),
-      });
-      await netbox.put(`${pluginPath}/proxmox-clusters/`, {
-        endpoint,
-        name: 'prod',
-        mode: 'cluster',
-        netbox_cluster: cluster,
       });
       await netbox.put(`${pluginPath}/proxmox-nodes/`, {
         endpoint,
