@@ -25,8 +25,8 @@ const shutdown: AuditedCall = {
   omits: ['forceStop', 'keepActive', 'skiplock'],
 };
 const creationOmits = ['bwlimit', 'ha-managed', 'start'];
-// Only an approved restore sends `force`.
-const creationSends = ['force', 'pool', 'storage', 'unique', 'vmid'];
+// Only an approved restore sends the first two.
+const creationSends = ['allow-identity-mismatch', 'force', 'pool', 'storage', 'unique', 'vmid'];
 const cloneOmits = ['bwlimit', 'description', 'snapname'];
 const moveOmits = ['bwlimit', 'digest', 'target-digest', 'target-vmid'];
 const resourceSettings = ['comment', 'failback', 'group', 'max_relocate', 'max_restart'];

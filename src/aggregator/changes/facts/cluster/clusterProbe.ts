@@ -6,6 +6,7 @@ import type { Replica } from '../../../../contract/model/storage/replication.ts'
 import type { ServedStorage } from '../../../../contract/model/storage/storageNeeds.ts';
 import { zfsPoolCondition } from '../../../../contract/model/storage/zfsPoolCondition.ts';
 import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
+import { firstVersionWith } from '../../../../contract/proxmoxVersions.ts';
 import { type GuestConditions, normalConditions } from '../../../../domain/states/guestConditions.ts';
 import type { CephOutage, PendingOutage } from '../../../../ha/localResources/placementQuery.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
@@ -297,12 +298,9 @@ export class ClusterProbe {
     return (await this.isOlderThan(node, '9.1.0')) === false;
   }
 
-  /**
-   * Returns whether a node is known to have the stricter checks of Proxmox VE 9.3 for cloud-init, rollbacks and protected
-   * containers. pve-manager 9.2.29 is the first that requires packages with all of them.
-   */
+  /** Returns whether a node is known to have the stricter checks of Proxmox VE 9.3 for guests. */
   async hasStricterGuestChecks(node: string): Promise<boolean> {
-    return (await this.isOlderThan(node, '9.2.29')) === false;
+    return (await this.isOlderThan(node, firstVersionWith.stricterGuestChecks)) === false;
   }
 
   /**

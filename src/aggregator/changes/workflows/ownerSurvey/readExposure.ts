@@ -1,6 +1,7 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { redactText } from '../../../../base/redact.ts';
 import { keepAll } from '../../../../contract/operate/retention.ts';
+import { firstVersionWith } from '../../../../contract/proxmoxVersions.ts';
 import { HttpFailure } from '../../../../http/httpFailure.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import { pveApi } from '../../../../pve/api/pveApi.ts';
@@ -72,7 +73,7 @@ export async function readExposure(
 }
 
 async function canEnforceUniqueVmids(probe: ClusterProbe, node: string): Promise<boolean> {
-  if ((await probe.isOlderThan(node, '9.2.30')) !== false) return false;
+  if ((await probe.isOlderThan(node, firstVersionWith.uniqueVmids)) !== false) return false;
   return (await orNull(pveApi.options.read(probe.api)))?.enforcesUniqueVmids === false;
 }
 
