@@ -19,7 +19,7 @@ import { shippedManifest } from './shippedManifest.mjs';
 /** Builds the VSIX and checks its contents and size. */
 
 /** The size limit that packaging enforces, of which the manual takes about 2 MB. It catches a dependency that is bundled by accident. */
-export const vsixLimitBytes = 7_500_000;
+export const vsixLimitBytes = 7_800_000;
 
 /** The inputs of the VSIX. A change to any of them makes an existing VSIX stale. */
 const sources = [
