@@ -15,6 +15,7 @@ import { readServiceAddress } from '../../../src/cli/service/serviceAddress.ts';
 import { withStore } from '../../../src/cli/withStore.ts';
 import { ownerPermissions } from '../../../src/contract/access/rolePermissions.ts';
 import { placeholderToken } from '../../../src/contract/config/pveToken.ts';
+import { uniqueVmidsCommand } from '../../../src/contract/config/pveumCommands.ts';
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { HttpConnection } from '../../../src/http/httpConnection.ts';
 import type { TlsTrust } from '../../../src/http/tlsConnect.ts';
@@ -337,13 +338,14 @@ describe('setting up an aggregator', () => {
       assert.deepEqual((await readAccess()).writable, ['south']);
     });
 
-    it('offers write access and self-approval after a level that can make changes', async () => {
+    it('offers unique VMIDs, write access and self-approval after a level that can make changes', async () => {
       const token = await pasteBlock(simulator, first.name, blockFor('operate'));
-      const answers = ['Full', 'y', first.url, token, 'y', 'yes', enableWritesPhrase, 'y', 'none', 'n'];
+      const answers = ['Full', 'y', 'y', first.url, token, 'y', 'yes', enableWritesPhrase, 'y', 'none', 'n'];
       const { stderr } = await captureOutput(() =>
         initialize({ config: file, discover: false, input: true }, answering(answers)),
       );
       assert.match(stderr, /^pveum role modify .*Sys\.Modify.*Sys\.Syslog/m);
+      assert.ok(stderr.includes(uniqueVmidsCommand));
       assert.match(stderr, messagePattern(initMessages.tokenIncomplete));
       assert.deepEqual(await readAccess(), {
         permissions: ownerPermissions,
