@@ -1,9 +1,9 @@
-import { hasUids } from '../../../src/simulator/world/guestUid.ts';
 import assert from 'node:assert/strict';
 import { HttpFailure } from '../../../src/http/httpFailure.ts';
 import { type PveParams, sendDestroy } from '../../../src/pve/pveClient.ts';
 import { installMedia, local } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { GuestType } from '../../../src/simulator/world/guestType.ts';
+import { hasUids } from '../../../src/simulator/world/guestUid.ts';
 import { addFiles } from '../../../src/simulator/world/storageSpec.ts';
 import type { Volume } from '../../../src/simulator/world/volumes.ts';
 import type { SimulatedCluster } from '../alarmSimulation/simulatedCluster.ts';

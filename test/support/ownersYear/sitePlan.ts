@@ -1,10 +1,10 @@
-import type { ReleaseName } from '../../../src/simulator/world/release.ts';
 import type { AccessLevel } from '../../../src/contract/config/accessLevels.ts';
 import { accessLevels } from '../../../src/contract/config/accessLevels.ts';
 import { dedicatedTokenId } from '../../../src/contract/config/pveumCommands.ts';
 import { local, localZfs, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { GuestSpec } from '../../../src/simulator/world/guestSpec.ts';
 import type { Random } from '../../../src/simulator/world/random.ts';
+import type { ReleaseName } from '../../../src/simulator/world/release.ts';
 import { localLvm, type SiteOptions } from '../alarmLifecycle/siteOptions.ts';
 
 export const tokenId = dedicatedTokenId('aggregator', '0a1b2c');
