@@ -3,9 +3,9 @@ import { operationLab, operationRecordings, RecordingPlayer } from './support/op
 import { operationSequences } from './support/operationSequences.ts';
 
 describe('simulated operations compared with recordings', () => {
-  for (const [title, { guests, steps }] of Object.entries(operationSequences)) {
+  for (const [title, { guests, release, steps }] of Object.entries(operationSequences)) {
     it(title, async () => {
-      const player = await RecordingPlayer.start(operationLab(guests));
+      const player = await RecordingPlayer.start({ ...operationLab(guests), ...(release && { release }) });
       const differences: string[] = [];
       try {
         for (const step of steps) {

@@ -1,4 +1,5 @@
 import type { GuestSpec } from '../../../src/simulator/world/guestSpec.ts';
+import type { ReleaseName } from '../../../src/simulator/world/release.ts';
 import type { WritingClient } from './writingClient.ts';
 
 /** The name of a recorded operation, or an action between two recordings. */
@@ -7,6 +8,8 @@ type Step = string | ((pve: WritingClient) => unknown);
 interface Sequence {
   /** Changes to the default guests. */
   readonly guests?: Readonly<Record<number, Partial<GuestSpec>>>;
+  /** Replaces the recorded cluster's release, if a later package of that release has changed the behavior. */
+  readonly release?: ReleaseName;
   readonly steps: readonly Step[];
 }
 
@@ -476,7 +479,8 @@ export const operationSequences: Readonly<Record<string, Sequence>> = {
       'ha-rule-delete',
     ],
   },
-  'a strict rule does not keep anybody from asking': {
+  'a strict rule does not keep anybody from asking, before HA manager 5.2.1': {
+    release: '9.1',
     guests: { 303: { status: 'running', ha: { state: 'started' } } },
     steps: ['ha-rule-create', 'ha-migrate-check-strict-rule', 'ha-migrate-against-strict-rule'],
   },
