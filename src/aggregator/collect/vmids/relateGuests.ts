@@ -284,16 +284,18 @@ export function isDeletedGuest(
   if (origin === 'own' && gapSeconds === null) return true;
   // Without the logs, it may be a backup of another host, whose guest was only copied here.
   const mayBeForeign =
-    own.line.key === null || (own.end?.guest !== undefined && !haveSameIds(identity, own.end.guest));
+    own.line.key === null || (own.end?.guest !== undefined && !isSightingOf(identity, own.end.guest));
   if (origin !== 'own' && mayBeForeign) return false;
   const { fromSeconds } = periodAt(timeline, deletion.atSeconds);
   const last = deletion.guest && { atSeconds: deletion.seenSeconds ?? 0, identity: deletion.guest };
   return [...sightings.filter((seen) => seen.atSeconds > fromSeconds), ...(last ? [last] : [])].some(
-    (seen) =>
-      seen.atSeconds > (gapSeconds ?? 0) &&
-      haveSameIds(identity, seen.identity) &&
-      !haveOtherUids(identity, seen.identity),
+    (seen) => seen.atSeconds > (gapSeconds ?? 0) && isSightingOf(identity, seen.identity),
   );
+}
+
+/** An equal `uid` is not enough, because an overwrite with another guest's backup keeps it. */
+function isSightingOf(identity: GuestIdentity, seen: GuestIdentity): boolean {
+  return haveSameIds(withoutUid(identity), withoutUid(seen)) && !haveOtherUids(identity, seen);
 }
 
 /** Whether a guest that came without a task, and may be the one with an identity, has gone without a deletion. */
