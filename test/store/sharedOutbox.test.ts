@@ -96,6 +96,22 @@ describe('aggregators that share a store', () => {
     assert.deepEqual(channel.lines.slice(1), ['started nodeLost pve4']);
   });
 
+  it('leave the channel to the one that seized it last, even after its lease has expired', async () => {
+    const first = await start();
+    await first.service.seizeChannels();
+    let isAsleep = false;
+    const newReceiver = new RecordingChannel(clock);
+    const second = await start(newReceiver, ['prod'], () => isAsleep);
+    await second.service.seizeChannels();
+    isAsleep = true;
+    await show(20);
+    assert.equal(first.service.statuses()[0]?.isSender, true);
+    isAsleep = false;
+    await show(20);
+    await show(10, nodeAlarm('pve3'));
+    assert.deepEqual([channel.lines, newReceiver.lines], [[], incident.slice(0, 1)]);
+  });
+
   it('report what began and what ended while no aggregator was running', async () => {
     const first = await start();
     await show(10, nodeAlarm('pve3'));

@@ -71,7 +71,8 @@ export class ChannelLease {
   readonly #subscriptions = new DisposableStore();
   #ledger: ChannelLedger | null = null;
   #isHolder = false;
-  #isClaimForced = false;
+  /** Whether this process has seized the channel, and the store does not know that yet. */
+  #isSeizing = false;
   /** The other process that holds the lease, as of the last read. */
   #sender: SenderState | null = null;
   #gaps: readonly string[] = [];
@@ -137,11 +138,13 @@ export class ChannelLease {
     if (!this.#isStoreFailing) await waitWithTimeout(saved, this.#options.clock, maxSaveWaitMs);
   }
 
-  /** Takes the lease even if another process holds it. That one stands by, because it verifies the lease before each message. */
+  /**
+   * Takes the lease even if another process holds it, now and whenever it has expired, until another one seizes it. The
+   * holder stands by, because it verifies the lease before each message.
+   */
   async seize(): Promise<void> {
+    this.#isSeizing = true;
     await this.save();
-    this.#isClaimForced = !this.#isHolder;
-    if (this.#isClaimForced) await this.save();
   }
 
   /** Stores the ledger and hands the channel over. */
@@ -161,8 +164,12 @@ export class ChannelLease {
   }
 
   async #poll(): Promise<number> {
-    const { channel, clock, logger } = this.#options;
+    const { store, channel, owner, clock, logger } = this.#options;
     try {
+      if (this.#isSeizing) {
+        await store.prefer(channel, owner);
+        this.#isSeizing = false;
+      }
       if (this.#isHolder && this.#ledger !== null) await this.#renew(this.#ledger);
       else if (clock.monotonicMs() >= this.#nextClaimAtMs) await this.#claim();
       else await this.#sendIfAbandoned();
@@ -181,9 +188,8 @@ export class ChannelLease {
 
   async #claim(): Promise<void> {
     const { store, channel, owner, onWillMerge } = this.#options;
-    const state = await store.claim(channel, owner, this.#isClaimForced);
+    const state = await store.claim(channel, owner);
     if (state === null) return this.#standBy();
-    this.#isClaimForced = false;
     this.#isHolder = true;
     this.#hasReports = true;
     this.#confirm();

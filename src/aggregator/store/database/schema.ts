@@ -448,6 +448,8 @@ export interface NotificationChannelsTable {
   channel: string;
   lease_owner: string | null;
   lease_expires_at_ms: number | null;
+  /** The process that can claim the lease even while another one holds it. */
+  preferred_owner: string | null;
   /** When the holder of the lease last wrote the channel's state. */
   saved_at_ms: number | null;
   failure_json: string | null;

@@ -46,8 +46,10 @@ export const maxMissedOutageAgeMs = 5 * 60_000;
 
 /** Stores the incidents and the outbox of each channel. Only the process that holds a channel's lease can change them. */
 export interface OutboxStore {
-  /** Takes the lease and returns the state, or returns `null` if another process holds the lease and `isForced` is not set. */
-  claim(channel: string, owner: string, isForced?: boolean): Promise<ChannelState | null>;
+  /** Takes the lease and returns the state, or returns `null` if another process holds the lease and this one is not preferred. */
+  claim(channel: string, owner: string): Promise<ChannelState | null>;
+  /** Lets every claim of this owner succeed, until another one is preferred. */
+  prefer(channel: string, owner: string): Promise<void>;
   /** Renews the lease and writes the changes atomically. Returns `false` if another process has taken the lease. */
   save(channel: string, owner: string, changes: ChannelChanges): Promise<boolean>;
   /** Lets another process take over immediately. */
@@ -69,6 +71,7 @@ export interface OutboxStore {
 /** The store of an aggregator without a database. The state then exists only in the sender's memory. */
 export const transientOutboxStore: OutboxStore = {
   claim: async () => ({ incidents: [], outbox: [], handledOutages: [], failure: null, savedAtMs: null }),
+  prefer: async () => undefined,
   save: async () => true,
   release: async () => undefined,
   readSender: async () => ({

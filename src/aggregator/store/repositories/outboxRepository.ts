@@ -112,7 +112,7 @@ export function outboxRepository(db: Database, clock: Clock, unusedAtMs: number 
       .where((eb) => eb.not(isLeaseExpired(parameter(() => clock.now())))),
   );
   return {
-    claim: (channel, owner, isForced = false) =>
+    claim: (channel, owner) =>
       db.transaction().execute(async (tx) => {
         await tx
           .insertInto('notification_channels')
@@ -124,8 +124,12 @@ export function outboxRepository(db: Database, clock: Clock, unusedAtMs: number 
           .updateTable('notification_channels')
           .set({ lease_owner: owner, lease_expires_at_ms: clock.now() + leaseMs })
           .where('channel', '=', channel)
-          .$if(!isForced, (query) =>
-            query.where((eb) => eb.or([eb('lease_owner', '=', owner), isLeaseExpired(clock.now())])),
+          .where((eb) =>
+            eb.or([
+              eb('lease_owner', '=', owner),
+              eb('preferred_owner', '=', owner),
+              isLeaseExpired(clock.now()),
+            ]),
           )
           .returning(['saved_at_ms', 'failure_json', 'handled_outages_json'])
           .executeTakeFirst();
@@ -138,6 +142,14 @@ export function outboxRepository(db: Database, clock: Clock, unusedAtMs: number 
           handledOutages: toHandledOutages(row),
         };
       }),
+
+    async prefer(channel, owner) {
+      await db
+        .insertInto('notification_channels')
+        .values({ channel, preferred_owner: owner })
+        .onConflict((conflict) => conflict.column('channel').doUpdateSet({ preferred_owner: owner }))
+        .execute();
+    },
 
     save(channel, owner, changes) {
       const write = async (tx: Database): Promise<boolean> => {

@@ -49,6 +49,7 @@ import { alarmEvidence } from './migrations/042AlarmEvidence.ts';
 import { changeTriggers } from './migrations/043ChangeTriggers.ts';
 import { twoPeople } from './migrations/044TwoPeople.ts';
 import { scrubbedLogs } from './migrations/045ScrubbedLogs.ts';
+import { preferredSender } from './migrations/046PreferredSender.ts';
 
 /** The schema migrations, applied in name order. Never edit a released migration. Add a new one instead. */
 function createMigrations(dialect: Dialect, hadStrictApprovals = false): Record<string, Migration> {
@@ -98,6 +99,7 @@ function createMigrations(dialect: Dialect, hadStrictApprovals = false): Record<
     '043ChangeTriggers': { up: (db) => changeTriggers(db, dialect) },
     '044TwoPeople': { up: (db) => twoPeople(db, hadStrictApprovals) },
     '045ScrubbedLogs': { up: scrubbedLogs },
+    '046PreferredSender': { up: preferredSender },
   };
 }
 
