@@ -27,7 +27,9 @@ import { PopUpClaims } from './sharing/popUpClaims.ts';
 import { BoundSecrets } from './storage/boundSecrets.ts';
 import { ConnectionSecrets, type UnboundSecrets } from './storage/connectionSecrets.ts';
 import { LostSecrets } from './storage/lostSecrets.ts';
+import { LostStores } from './storage/lostStores.ts';
 import { reportLostSecret } from './storage/reportLostSecret.ts';
+import { reportLostStore } from './storage/reportLostStore.ts';
 import { SecretWriteGuard } from './storage/secretWriteGuard.ts';
 
 /** Creates the extension's shared services, such as the logger, the connection registry and the fleet model. */
@@ -95,18 +97,28 @@ export function createServices(context: vscode.ExtensionContext): Services {
           },
     netboxConfigFor: (setting) => buildNetBoxConfig(setting, registry.settings, { credentials, logger }),
   };
+  const lostStores = new LostStores({
+    state: context.globalState,
+    folder: storeFolder,
+    report: (name) => reportLostStore(name, storeFolder),
+    onDidStartAnew: (connectionId) => registry.reconnect(connectionId),
+  });
   const registry: ConnectionRegistry = disposables.add(
     new ConnectionRegistry(secrets, credentials, async () => {
       const backend = await import('./connections/connectionBackend.ts');
       return {
         parse: backend.parseConnectionSettings,
         preserveInvalidClusters: backend.preserveInvalidClusters,
-        retireStore: (connectionId) => backend.retireConnectionStore(storeFolder, connectionId),
+        retireStore(connectionId) {
+          backend.retireConnectionStore(storeFolder, connectionId);
+          void lostStores.forget(connectionId);
+        },
         open: (setting, onRemovedElsewhere) =>
           backend.openConnection(setting, {
             ...openOptions,
             secrets: credentials,
             onRemovedElsewhere,
+            lostStores,
             hasOutdatedSecrets: () => writeGuard?.isOutdated === true,
             locations: () => backend.locationSettings(getSharedSetting),
             thresholds: () => backend.thresholdSettings(getSharedSetting),

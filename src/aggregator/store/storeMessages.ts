@@ -51,7 +51,7 @@ export const storeMessages = defineMessages('store', {
   absentExplanation:
     'Lost guests, stored keys and silences are unknown. Monitoring and notifications continue, but changes are refused, and no heartbeat is sent.',
   absentNextStep:
-    'Check the location of the store, mount its volume, or restore a backup. To start anew without its keys, saved guests and history, run "proxbox-aggregator create-store --config FILE".',
+    'Check the location of the store, mount its volume, or restore a backup. To start anew without its keys, saved guests and history, run "proxbox-aggregator create-store --config FILE". For a direct connection, reload the window and choose Start Anew.',
   damageExplanation:
     'Monitoring and notifications continue, but messages may be repeated. Requests that need the damaged data fail, and no heartbeat is sent.',
   damagedNextStep:

@@ -34,6 +34,7 @@ import type { BoundSecretResult } from '../storage/boundSecrets.ts';
 import type { ConnectionSecret, UnboundSecrets } from '../storage/connectionSecrets.ts';
 import { backupServersSecretId, channelsSecretId } from '../storage/connectionSecrets.ts';
 import { connectionStoreFile } from '../storage/connectionStores.ts';
+import type { LostStores } from '../storage/lostStores.ts';
 import { destinationMessages } from './destinationMessages.ts';
 import { EmbeddedClient } from './embeddedClient.ts';
 import type { RemoteWindow } from './networkHints.ts';
@@ -80,6 +81,8 @@ export interface OpenConnectionOptions {
   readonly programFolder: string;
   /** Folder for the databases of embedded aggregators. With `null`, nothing is stored. */
   readonly storeFolder: string | null;
+  /** Without it, a missing database is created again. */
+  readonly lostStores?: LostStores;
   /** A folder that all of the user's windows share. It identifies their common demo and aggregators. */
   readonly userFolder: string;
   /** Called when another window removes or disables the demo. */
@@ -203,16 +206,17 @@ function createClient(
     const config = await directConfig(setting, options);
     const actor = toActorName(systemUserName());
     // A connection that is only being tested must not join the saved one.
-    return options.storeFolder === null
-      ? startEmbeddedAggregator(config, [actor], host)
-      : shared.attach({
-          connectionId: setting.id,
-          actor,
-          config,
-          proxy: host.proxy,
-          hasOutdatedSecrets: options.hasOutdatedSecrets?.(),
-          isRemote: options.remote !== undefined,
-        });
+    if (options.storeFolder === null) return startEmbeddedAggregator(config, [actor], host);
+    const attachment = await shared.attach({
+      connectionId: setting.id,
+      actor,
+      config,
+      proxy: host.proxy,
+      hasOutdatedSecrets: options.hasOutdatedSecrets?.(),
+      isRemote: options.remote !== undefined,
+    });
+    void options.lostStores?.record(setting.id);
+    return attachment;
   };
   let selectedActor: string | null = null;
   const identityOf = ({ identities, lastActor }: EmbeddedAggregator): EmbeddedIdentity =>
@@ -343,8 +347,11 @@ function withTemporaryAggregator<T>(
 }
 
 /** A connection that is only being tested has no store. */
-function storeConfigSection({ id }: ProxmoxSetting, { storeFolder }: OpenConnectionOptions) {
-  return storeFolder === null ? {} : { store: { sqlite: connectionStoreFile(storeFolder, id) } };
+function storeConfigSection(setting: ProxmoxSetting, { storeFolder, lostStores }: OpenConnectionOptions) {
+  if (storeFolder === null) return {};
+  // Windows meet by their configuration, so it differs from the ordinary one only after a loss.
+  const lost = lostStores?.checkLost(setting) === true && { mustExist: true };
+  return { store: { sqlite: connectionStoreFile(storeFolder, setting.id), ...lost } };
 }
 
 /** Creates the HTTP client for a remote aggregator. */

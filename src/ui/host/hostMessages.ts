@@ -32,6 +32,9 @@ export const hostMessages = defineMessages('host', {
     "Notifications are no longer sent to {names}, because VS Code has lost its stored secrets. Check your system's keyring, and set up the channels again.",
   backupServersLost:
     "Proxbox no longer monitors {names}, because VS Code has lost its stored secrets. Check your system's keyring, and add the backup servers again.",
+  storeLost:
+    'The stored data of {name} is missing from {folder}, so Proxbox cannot notice lost guests, and refuses changes. Restore that folder, or start anew without the saved guests, silences and history.',
+  startAnew: 'Start Anew',
   setUpAgain: 'Set Up Again…',
   forgetLost: 'Do Not Show Again',
   keyNotStored:
