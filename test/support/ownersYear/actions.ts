@@ -137,12 +137,14 @@ async function planWithDecisions(site: OwnedSite, choices: RecoveryChoices): Pro
   const guests = plan.guests.flatMap(({ vmid, key, findings, backup }): GuestChoices[] => {
     const has = (name: string) => findings.some(({ code }) => code === name);
     const guest = { vmid, ...(key != null && { key }) };
+    if (choices.guests?.some((decided) => decided.vmid === vmid && (decided.key ?? key) === key)) return [];
     if (has('may_be_deleted')) return [{ ...guest, skip: true }];
     return isStuck && has('disks_survive') && backup ? [{ ...guest, backup }] : [];
   });
   if (guests.length === 0) return plan;
   site.story.add('action', `Decides: ${JSON.stringify(guests)}`);
-  return planFor(site, { ...choices, guests });
+  // Leaving one guest out can reveal another.
+  return planWithDecisions(site, { ...choices, guests: [...(choices.guests ?? []), ...guests] });
 }
 
 /** Applies a document as `proxbox apply --yes --fail-on-warning` does. */

@@ -103,12 +103,16 @@ function vanishedGuests({ choices, saved, earlier, sources, facts }: PlanContext
     );
     if (lastSeenMs <= oldestMs || (back !== undefined && source !== target)) return [];
     const closedAtMs = back?.recovery.createdAtMs ?? lastSeenMs + maxLossDurationMs;
-    // It was back, and has left again without a loss. A reinstallation may have erased the task of its deletion.
-    const hasLeft = loss === 'closed' && back !== undefined && !facts.guests.has(back.newVmid);
+    // It was back, by a recovery or by hand, and has left again without a loss. The task of its deletion may be gone.
+    const isStillBack = (): boolean =>
+      back === undefined
+        ? saved.guests.some((other) => isOneGuest(toCandidate(other, saved.lastSeenMs), guest))
+        : facts.guests.has(back.newVmid);
+    const hasLeft = choices.from_backups === true && loss === 'closed' && !isStillBack();
     return {
       ...guest,
       isObsolete: loss === 'closed' && closedAtMs < lastLossMs,
-      ...(hasLeft && choices.from_backups && { doubt: toDoubt('may_be_deleted', 'notRecorded') }),
+      ...(hasLeft && { doubt: toDoubt('may_be_deleted', 'notRecorded') }),
     };
   });
 }
