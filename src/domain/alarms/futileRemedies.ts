@@ -31,6 +31,7 @@ export type FutileAttempt = { readonly reason: string } & (
       /** Whether the plan has a command that attaches a further storage. */
       readonly canAttach: boolean;
     }
+  | { readonly kind: 'setRetention'; readonly job: string }
   | { readonly kind: 'recoverNode'; readonly node: string }
   | { readonly kind: 'recoverFromBackups' }
 );
@@ -139,6 +140,8 @@ function repeats(
       const [storage, node = attempt.node] = action.id.slice(action.id.lastIndexOf('/') + 1).split('@');
       return storage === attempt.storage && node === attempt.node;
     }
+    case 'setRetention':
+      return action.kind === attempt.kind && action.job === attempt.job;
     case 'recoverFromBackups':
       return action.kind === attempt.kind;
     case 'recoverNode':

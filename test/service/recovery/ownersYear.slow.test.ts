@@ -26,13 +26,14 @@ describe('a year of an owner who follows all advice', function () {
   // After a second reinstallation, clones take the VMIDs of recovered copies.
   // In 78023, the successors of recovered guests are recovered too, and then return.
   // In 81114 and 82050, a lost clone looks like a guest that is already recovered.
-  for (const seed of sampleOf([9022, 9040, 78023, 81114, 82050], 5))
+  // In 82007, a guest that was restored by hand is renumbered and deleted.
+  for (const seed of sampleOf([9022, 9040, 78023, 81114, 82007, 82050], 6))
     it(`breaks none of the kept rules among clones (seed ${seed})`, async () => {
       const { story } = await liveYear(seed);
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));
     });
 
-  for (const seed of sampleOf([11, 46, 115, 9022, 9040], 5))
+  for (const seed of sampleOf([11, 46, 115, 9022, 9040, 78023], 6))
     it(`breaks none of the kept rules on Proxmox VE 9.3 (seed ${seed})`, async () => {
       const { story } = await liveYear(seed, { release: '9.3' });
       assert.ok(!story.faults.some((kind) => keptRules.includes(kind)), story.print(keptRules));

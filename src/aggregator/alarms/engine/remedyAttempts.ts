@@ -2,6 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { Emitter } from '../../../base/event.ts';
 import { plainText } from '../../../base/text.ts';
 import { hourMs } from '../../../base/units.ts';
+import type { RetentionPreview } from '../../../contract/intent/jobChange.ts';
 import type { ReclaimableSpace } from '../../../contract/intent/reclaimableSpace.ts';
 import { approvalRequired } from '../../../contract/intent/replicaActions.ts';
 import { failedBackupsOf } from '../../../contract/model/storage/failedThaw.ts';
@@ -150,6 +151,12 @@ export class RemedyAttempts {
       `${vmid} ${operation} choices`,
       reason === null ? null : { ...attempt, reason: plainText(reason, 600) },
     );
+  }
+
+  /** Records that a job can get no retention at all, because another host saves one of its VMIDs to the same place. */
+  recordRetention(cluster: string, { job, blocker }: RetentionPreview): void {
+    const reason = blocker?.code === 'shared_retention' ? plainText(blocker.message, 600) : null;
+    this.#set(cluster, `retention ${job}`, reason === null ? null : { kind: 'setRetention', job, reason });
   }
 
   recordSpace(cluster: string, list: ReclaimableSpace, isThinned: boolean): void {

@@ -97,10 +97,14 @@ export function registerApprovalRoutes(registrar: RouteRegistrar, options: Appro
 
   registrar.route(
     intentRoutes.previewRetention,
-    translateErrors(
-      async ({ body }, request) =>
-        (await intent.approvals.jobs.plan(clusterOf(body, request), body.change)).preview,
-    ),
+    translateErrors(async ({ body }, request) => {
+      const cluster = clusterOf(body, request);
+      const { preview } = await intent.approvals.jobs.plan(cluster, body.change);
+      // The obstacle of a change that also adds guests may be one of those.
+      if (body.change.create === undefined && body.change.vmids === undefined)
+        options.attempts?.recordRetention(cluster.key, preview);
+      return preview;
+    }),
   );
 
   registrar.route(
