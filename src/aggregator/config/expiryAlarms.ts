@@ -1,16 +1,15 @@
 import { X509Certificate } from 'node:crypto';
 import { formatDay } from '../../base/formatTime.ts';
 import type { FleetAlarm } from '../../contract/model/alarms/fleetAlarm.ts';
-import { expiryWarningMs } from '../../domain/alarms/rules/backupAndCertificateAlarms.ts';
+import { expiryWarningMs, warningPeriodMs } from '../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import type { ServerCertificate } from '../identity/serverCertificate.ts';
 import type { StoredKey } from '../store/accounts/keyRepository.ts';
 import { expiryMessages as messages } from './expiryMessages.ts';
 
 /** The alarm rules for the aggregator's own certificate and API keys. */
 
-/** Returns when a warning starts. Short-lived certificates are renewed with a third of their time left, so it starts after that. */
 function warningStartMs(createdAtMs: number, expiresAtMs: number): number {
-  return expiresAtMs - Math.min(expiryWarningMs, Math.floor((expiresAtMs - createdAtMs) / 4));
+  return expiresAtMs - warningPeriodMs(expiresAtMs - createdAtMs);
 }
 
 /** Returns the alarm for a certificate that has expired or is about to. */

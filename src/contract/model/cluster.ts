@@ -344,8 +344,13 @@ export const clusterSchema = lazyObject(() => ({
   ),
   replicationError: lenientText.describe('Why the replication jobs or their status could not be loaded.'),
   certificateExpiryMs: wireName('certificateEndMs', lenientNumber).describe(
-    'The earliest expiry time of a node certificate, in epoch milliseconds. `null` if not reported.',
+    'The earliest expiry time of a node certificate, in epoch milliseconds. One that is overdue for renewal comes first. `null` if not reported.',
   ),
+  certificateLifetimeMs: z
+    .number()
+    .optional()
+    .catch(undefined)
+    .describe('The whole time for which that certificate is valid.'),
   certificateNode: lenientText.describe(
     "The node with that certificate. Servers without this field report the responding node's certificate.",
   ),

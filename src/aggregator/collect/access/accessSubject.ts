@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { minuteMs } from '../../../base/units.ts';
 import type { HealthChecks } from '../../../contract/model/healthChecks.ts';
+import { warningPeriodMs } from '../../../domain/alarms/rules/backupAndCertificateAlarms.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import { fingerprintsByNode, type NodeCertificates } from '../../../pve/nodeCertificates.ts';
@@ -25,7 +26,8 @@ const privilegesIntervalMs = 3 * 60_000;
  */
 const certificatesIntervalMs = 30 * 60_000;
 const expiringIntervalMs = 60_000;
-const expiryThresholdMs = 14 * 24 * 3_600_000;
+
+type Certificates = NonNullable<KnownMetadata['certificates']>;
 
 export const savedAccessSchema = z.object({
   /** The last known privileges on `/`. A reinstalled host's new token gets the same access. */
@@ -45,7 +47,7 @@ export class AccessSubject implements Subject<SavedAccess> {
   readonly checks: readonly [CredentialCheck];
   readonly #cluster: string;
   readonly #privileges: KeyedPoller<Privileges>;
-  readonly #certificates: KeyedPoller<NonNullable<KnownMetadata['certificates']>>;
+  readonly #certificates: KeyedPoller<Certificates>;
   /** Returns the responding node, or `null` if it is not known yet. */
   readonly #localNode: () => string | null;
   #saved: SavedAccess = { tokenPrivileges: [] };
@@ -69,14 +71,13 @@ export class AccessSubject implements Subject<SavedAccess> {
         };
       },
     });
+    const isOverdue = (certificate: Certificates['mostUrgent']): boolean =>
+      certificate !== null && certificate.endMs - clock.now() < warningPeriodMs(certificate.lifetimeMs);
     this.#certificates = new KeyedPoller({
       clock,
       maxRetryMs: minuteMs,
-      intervalMs: ({ earliestExpiryMs }) =>
-        earliestExpiryMs !== null && earliestExpiryMs - clock.now() < expiryThresholdMs
-          ? expiringIntervalMs
-          : certificatesIntervalMs,
-      read: async (): Promise<NonNullable<KnownMetadata['certificates']>> => {
+      intervalMs: ({ mostUrgent }) => (isOverdue(mostUrgent) ? expiringIntervalMs : certificatesIntervalMs),
+      read: async (): Promise<Certificates> => {
         const { rows: nodes } = await pveApi.nodes.read(get);
         const onlineNodes = nodes.flatMap(({ node, status }) => (status === 'online' ? node : []));
         const known: (NodeCertificates & { readonly node: string })[] = [];
@@ -87,30 +88,20 @@ export class AccessSubject implements Subject<SavedAccess> {
           if (info !== null) known.push({ node, ...info });
         }
         const expirations = known.flatMap(({ node, presented, isCustom }) => {
-          const endSeconds = presented?.notafter ?? null;
-          return endSeconds === null ? [] : [{ node, endMs: endSeconds * 1000, isCustom }];
+          if (presented?.notafter == null) return [];
+          const { notbefore: start, notafter: end } = presented;
+          const lifetimeMs = start !== null && start < end ? (end - start) * 1000 : undefined;
+          return [{ node, endMs: end * 1000, lifetimeMs, isCustom }];
         });
         // A node that cannot be read keeps its last expiration.
-        const {
-          earliestExpiryNode: lastNode = null,
-          earliestExpiryMs: lastEndMs = null,
-          isEarliestCustom = false,
-        } = this.#certificates.value(this.#cluster) ?? {};
-        const isLastNode = ({ node }: { readonly node: string }): boolean => node === lastNode;
-        if (
-          lastNode !== null &&
-          lastEndMs !== null &&
-          nodes.some(isLastNode) &&
-          !expirations.some(isLastNode)
-        )
-          expirations.push({ node: lastNode, endMs: lastEndMs, isCustom: isEarliestCustom });
-        const [first] = expirations.sort((a, b) => a.endMs - b.endMs);
+        const last = this.#certificates.value(this.#cluster)?.mostUrgent ?? null;
+        const isLastNode = ({ node }: { readonly node: string }): boolean => node === last?.node;
+        if (last !== null && nodes.some(isLastNode) && !expirations.some(isLastNode)) expirations.push(last);
+        expirations.sort((a, b) => Number(isOverdue(b)) - Number(isOverdue(a)) || a.endMs - b.endMs);
         return {
           caFingerprint: known.find(({ ca }) => ca !== null)?.ca?.fingerprint ?? null,
           byNode: fingerprintsByNode(nodes),
-          earliestExpiryMs: first?.endMs ?? null,
-          earliestExpiryNode: first?.node ?? null,
-          isEarliestCustom: first?.isCustom ?? false,
+          mostUrgent: expirations[0] ?? null,
           unreadNodes: nodes.flatMap(({ node }) =>
             expirations.some((row) => row.node === node) ? [] : node,
           ),

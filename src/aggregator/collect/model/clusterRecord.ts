@@ -26,6 +26,7 @@ export function buildCluster(
   const { unlisted, unreadGuestCount = 0 } = context.inventory ?? {};
   const { installationId } = statusRows.find((row) => row.installationId !== undefined) ?? {};
   const major = context.pveVersion === null ? null : Number.parseInt(context.pveVersion, 10);
+  const certificate = context.metadata.certificates?.mostUrgent;
   return {
     id: `cluster:${context.key}`,
     key: context.key,
@@ -75,9 +76,10 @@ export function buildCluster(
     ...(context.metadata.certificates?.unreadNodes.length
       ? { unreadCertificates: [...context.metadata.certificates.unreadNodes] }
       : {}),
-    certificateExpiryMs: context.metadata.certificates?.earliestExpiryMs ?? null,
-    certificateNode: context.metadata.certificates?.earliestExpiryNode ?? null,
-    ...(context.metadata.certificates?.isEarliestCustom && { isCertificateCustom: true }),
+    certificateExpiryMs: certificate?.endMs ?? null,
+    ...(certificate?.lifetimeMs !== undefined && { certificateLifetimeMs: certificate.lifetimeMs }),
+    certificateNode: certificate?.node ?? null,
+    ...(certificate?.isCustom && { isCertificateCustom: true }),
     ...(previous?.blockedRollingUpdate && { blockedRollingUpdate: previous.blockedRollingUpdate }),
     ...(previous?.fillingStorages && { fillingStorages: previous.fillingStorages }),
     isForecastPending: previous?.fillingStorages === undefined && !context.onlyMyGuests,

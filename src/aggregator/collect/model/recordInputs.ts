@@ -26,10 +26,14 @@ export interface KnownMetadata {
     /** The fingerprint of the cluster's CA. */
     readonly caFingerprint: string | null;
     readonly byNode: ReadonlyMap<string, string>;
-    /** The earliest expiration in epoch milliseconds, and the node that it belongs to. */
-    readonly earliestExpiryMs: number | null;
-    readonly earliestExpiryNode: string | null;
-    readonly isEarliestCustom: boolean;
+    /** The certificate that expires first, among those that are overdue for renewal if there are any. */
+    readonly mostUrgent: {
+      readonly node: string;
+      /** In epoch milliseconds. */
+      readonly endMs: number;
+      readonly lifetimeMs: number | undefined;
+      readonly isCustom: boolean;
+    } | null;
     /** The nodes whose expiration is unknown. */
     readonly unreadNodes: readonly string[];
   } | null;

@@ -182,7 +182,8 @@ export const nodeKinds = {
   },
   certificateExpiry: {
     name: 'Certificate expiry',
-    description: "A node's certificate expires within 14 days. It is critical once it has expired.",
+    description:
+      "A node's certificate expires within 14 days, and is in the last quarter of its validity. It is critical once it has expired.",
     severities: ['warning', 'critical'],
     remedy: remedy.command('Renew the certificate.'),
     area: 'nodes',

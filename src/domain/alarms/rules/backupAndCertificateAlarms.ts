@@ -24,6 +24,11 @@ import { dataProtectionAlarmMessages as messages } from './dataProtectionAlarmMe
 /** A certificate or token raises an alarm 14 days before it expires. */
 export const expiryWarningMs = 14 * 24 * 3_600_000;
 
+/** Returns how long before its expiry a warning starts. A short-lived certificate is renewed with a third of its time left. */
+export function warningPeriodMs(lifetimeMs: number | undefined): number {
+  return Math.min(expiryWarningMs, Math.floor((lifetimeMs ?? Number.POSITIVE_INFINITY) / 4));
+}
+
 /**
  * Returns alarms for backups that failed or completed with warnings. Warnings are only informational, because the
  * backup was still written.
@@ -263,10 +268,11 @@ function guestsOf(
 
 /** Returns the alarm for a certificate that has expired or is about to. */
 export function certificateAlarms({ source, entry, nowMs, due }: AlarmContext): Alarm[] {
-  const { certificateExpiryMs, certificateNode, isCertificateCustom, quorum } = entry.record;
+  const { certificateExpiryMs, certificateLifetimeMs, certificateNode, isCertificateCustom, quorum } =
+    entry.record;
   if (certificateExpiryMs === null) return [];
   const expiryMs = source.toLocalTime(entry.connection.id, certificateExpiryMs);
-  if (!due.hasReached(expiryMs - expiryWarningMs)) return [];
+  if (!due.hasReached(expiryMs - warningPeriodMs(certificateLifetimeMs))) return [];
   const isExpired = due.hasReached(expiryMs);
   const remainingMs = expiryMs - nowMs;
   const node = certificateNode ?? quorum.respondingNode;
