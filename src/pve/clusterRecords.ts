@@ -13,6 +13,8 @@ export const pveReplicationJob = z.object({
   schedule: pveText,
   rate: pveNumber,
   comment: pveText,
+  /** Since Proxmox VE 9.3. */
+  'skip-freeze-fs': pveFlagDefaultFalse,
   disable: pveFlagDefaultFalse,
   /** Set while the job is being removed. */
   remove_job: pveText,

@@ -2,6 +2,7 @@ import { allowedValues, flag, number, type Rules, required, text } from '../para
 import { PveError, parameterError } from '../pveError.ts';
 import { findReplicationJob, replicationDigest } from '../routes/replication.ts';
 import { disksOf, isCloudInit } from '../world/guestDisks.ts';
+import { isAtLeast } from '../world/release.ts';
 import { isNamedAfter, replicatedVolids, type SimReplicationJob } from '../world/replicas.ts';
 import { deleteJob, jobId, waitForScheduler } from '../world/replication.ts';
 import { storageOf } from '../world/volumes.ts';
@@ -18,6 +19,7 @@ const settingRules: Rules = {
   rate: number(1),
   comment: text({ maxLength: 4096 }),
   disable: flag,
+  'skip-freeze-fs': flag,
 };
 
 function requireEditPrivilege(context: WriteContext, id: string): void {
@@ -38,7 +40,12 @@ function requireJob(context: WriteContext): SimReplicationJob {
   return job;
 }
 
-function applySettings(job: SimReplicationJob, { params: { disable, ...params } }: WriteContext): void {
+function applySettings(job: SimReplicationJob, { params: { disable, ...params }, view }: WriteContext): void {
+  if (params['skip-freeze-fs'] !== undefined && !isAtLeast(view.cluster.release, '9.3'))
+    throw parameterError({
+      'skip-freeze-fs':
+        'property is not defined in schema and the schema does not allow additional properties',
+    });
   const given = Object.entries(params).filter(([name]) => name in settingRules);
   job.settings = { ...job.settings, ...Object.fromEntries(given) };
   if (disable !== undefined) job.isDisabled = disable === '1';

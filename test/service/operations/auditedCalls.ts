@@ -151,7 +151,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
     omits: ['notes'],
   },
   'POST /cluster/replication': {
-    sends: ['comment', 'id', 'rate', 'schedule', 'target', 'type'],
+    sends: ['comment', 'id', 'rate', 'schedule', 'skip-freeze-fs', 'target', 'type'],
     omits: ['disable'],
   },
   'PUT /cluster/replication/{id}': {

@@ -62,7 +62,7 @@ const task: AllowedFields = {
 };
 const replication: AllowedFields = {
   plain: `id type guest vmtype jobnum schedule rate disable remove_job last_sync last_try next_sync duration pid
-    fail_count`,
+    fail_count skip-freeze-fs`,
   node: 'source target',
   log: 'error',
 };

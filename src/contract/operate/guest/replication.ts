@@ -61,7 +61,7 @@ export const replicate = declareGuestOperation({
   effects: ({ target }) => [{ kind: 'createReplica', target: String(target) }],
   call: {
     path: '/cluster/replication',
-    parameters: ['id', 'type', 'target', 'schedule', 'rate', 'comment'],
+    parameters: ['id', 'type', 'target', 'schedule', 'rate', 'comment', 'skip-freeze-fs'],
     buildParams: (options) => ({
       type: 'local',
       target: options.target,

@@ -225,8 +225,8 @@ describe('the operations on replication jobs', () => {
   });
 
   it('repairs a job without a common snapshot, and keeps its settings', async () => {
-    await openWithJob();
-    const settings = { schedule: '*/30', rate: '10', comment: 'kept' };
+    await open({ release: '9.3', replications: [{ guest: vmid, target }] });
+    const settings = { schedule: '*/30', rate: '10', comment: 'kept', 'skip-freeze-fs': '1' };
     job().settings = settings;
     for (const volume of volumesOn(target))
       site.actualState.volumes.put({ ...volume, ctime: volume.ctime - 1 });

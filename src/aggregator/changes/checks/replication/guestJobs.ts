@@ -46,8 +46,19 @@ export async function requireJob(api: ClusterApi, guest: Guest, target: string):
 
 /** Reads the parameters that create a job again. */
 export async function readJobSettings(api: ClusterApi, id: string) {
-  const { schedule, rate, comment } = await pveApi.replicationJob.read(api, { id });
-  return { id, ...(schedule && { schedule }), ...(rate && { rate }), ...(comment && { comment }) };
+  const {
+    schedule,
+    rate,
+    comment,
+    'skip-freeze-fs': skipsFreeze,
+  } = await pveApi.replicationJob.read(api, { id });
+  return {
+    id,
+    ...(schedule && { schedule }),
+    ...(rate && { rate }),
+    ...(comment && { comment }),
+    ...(skipsFreeze && { 'skip-freeze-fs': 1 }),
+  };
 }
 
 /** Returns the job if it can be changed, or else why not. */
