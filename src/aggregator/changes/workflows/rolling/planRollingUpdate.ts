@@ -1,5 +1,7 @@
+import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import type { Message } from '../../../../base/messageCatalog.ts';
 import { compareNatural } from '../../../../base/text.ts';
+import type { NodeUpdates } from '../../../../contract/model/updateStatus.ts';
 import type { RankedMessage } from '../../../../contract/operate/findingCatalog.ts';
 import {
   distinct,
@@ -44,6 +46,8 @@ export interface PlannedRollingUpdate {
   readonly blockers: Message[];
   readonly warnings: RankedMessage[];
 }
+
+const maxConcurrentNodes = 8;
 
 const maintenanceWarnings = [
   ['rebalancing', messages.maintenanceForRebalancing],
@@ -91,9 +95,14 @@ export async function planRollingUpdate(
   const canOmitNodes = !alwaysReboot && request.nodes === undefined;
   const nodePlans: NodePlan[] = [];
   const upToDateNodes: string[] = [];
+  const updatesByNode = new Map<string, NodeUpdates>();
+  // Each node needs seconds to load its package lists.
+  await forEachBounded(names, maxConcurrentNodes, async (name) => {
+    if (liveState.facts.nodes.some((node) => node.name === name && node.online === true))
+      updatesByNode.set(name, await cluster.readUpdates(name));
+  });
   for (const name of names) {
-    const isOnline = liveState.facts.nodes.some((node) => node.name === name && node.online === true);
-    const updates = isOnline ? await cluster.readUpdates(name) : null;
+    const updates = updatesByNode.get(name) ?? null;
     const isCurrent =
       updates !== null &&
       isUpToDate(updates, cluster.clock.now()) &&
