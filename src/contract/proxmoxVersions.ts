@@ -9,6 +9,8 @@ export const firstVersionWith = {
   uniqueVmids: '9.2.30',
   /** A guest gets an identity at its next configuration write, and can then move only to nodes that keep it. */
   guestIdentity: '9.2.33',
+  /** A running container takes the flags `backup` and `replicate` of its volumes at once. */
+  liveMountFlags: '9.2.33',
   /** The node that receives the call needs it, whichever node the call names. */
   maintenanceApi: '9.2.33',
 } as const;

@@ -44,6 +44,7 @@ export function applyChange(
   change: ConfigChange,
   log: string[],
 ): void {
+  const { release } = context.view.cluster;
   const pendingBefore = [...guest.pending];
   register(context.view.cluster, guest, nowMs);
   try {
@@ -62,9 +63,9 @@ export function applyChange(
     const rejected = rejectedSetting(context, guest, node, stored);
     if (rejected !== null && guest.type === 'lxc') throw rejected.error;
     for (const key of change.deletions)
-      if (!staysPending(before, key, null)) applyDeletion(context, guest, node, key);
+      if (!staysPending(before, key, null, release)) applyDeletion(context, guest, node, key);
     for (const [key, value] of stored)
-      if (key !== rejected?.key) applySetting(guest, key, value, staysPending(before, key, value));
+      if (key !== rejected?.key) applySetting(guest, key, value, staysPending(before, key, value, release));
     if (rejected !== null) throw rejected.error;
   } catch (error) {
     if (guest.type === 'lxc') {
@@ -214,7 +215,7 @@ function toStoredSettings(
 
 /** Returns the setting that cannot be hot-plugged, or that an injected fault rejects. */
 function rejectedSetting(
-  { live }: WriteContext,
+  { live, view }: WriteContext,
   guest: SimGuest,
   node: string,
   stored: ReadonlyMap<string, string>,
@@ -225,7 +226,7 @@ function rejectedSetting(
     const isFaulty = fault !== null && key === (fault.key ?? [...stored.keys()].at(-1));
     if (isFaulty) return { key, reason: fault.error ?? 'device is busy' };
     const reason =
-      startedAtMs === null || staysPending(guest, key, value)
+      startedAtMs === null || staysPending(guest, key, value, view.cluster.release)
         ? null
         : (plugError(live.world, node, key, value) ?? hotplugError(guest, key, value));
     return reason === null ? [] : { key, reason };

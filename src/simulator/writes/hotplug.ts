@@ -2,6 +2,7 @@ import { maxVcpus, memoryMib } from '../world/guestConfig.ts';
 import { isCdrom, parseDisk } from '../world/guestDisks.ts';
 import type { GuestType } from '../world/guestType.ts';
 import type { SimGuest } from '../world/model.ts';
+import { isAtLeast, type Release } from '../world/release.ts';
 import { changedOptions } from './storedValues.ts';
 
 /** Decides which changes apply to a running guest. */
@@ -23,9 +24,21 @@ const restartDiskOptions = /^(?:aio|cache|discard|iothread|product|queues|ro|ssd
  *
  * @param value the new value, or null for a deletion
  */
-export function staysPending(guest: GuestState, key: string, value: string | null): boolean {
+export function staysPending(
+  guest: GuestState,
+  key: string,
+  value: string | null,
+  release: Release,
+): boolean {
   if (guest.startedAtMs === null || immediateKeys[guest.type].test(key)) return false;
-  if (guest.type === 'lxc') return !/^(?:mp|dev)\d+$/.test(key) || guest.config.has(key);
+  if (guest.type === 'lxc') {
+    const current = guest.config.get(key);
+    if (current === undefined) return !/^(?:mp|dev)\d+$/.test(key);
+    if (value === null || !/^(?:rootfs|mp\d+)$/.test(key) || !isAtLeast(release, '9.3')) return true;
+    return changedOptions(current, value, 'volume').some(
+      (option) => !['backup', 'replicate'].includes(option),
+    );
+  }
   return !(driveKey.test(key) ? isLiveDriveChange(guest, key, value) : isLiveVmChange(guest, key, value));
 }
 

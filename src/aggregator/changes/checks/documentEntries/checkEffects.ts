@@ -1,4 +1,6 @@
+import { isDiskKey } from '../../../../base/deviceKeys.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
+import { firstVersionWith } from '../../../../contract/proxmoxVersions.ts';
 import { orNull } from '../../../../http/orNull.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { GuestState } from '../../facts/cluster/guestState.ts';
@@ -21,8 +23,13 @@ export async function checkEffects(
   probe: ClusterProbe,
 ): Promise<{ findings: CheckResult[]; status: string | null; needsStatus: boolean }> {
   const { kind, payload } = diff;
-  const offlineKeys = [...Object.keys(params), ...cleared].filter((key) =>
-    requiresStop(kind, key, state.live, String(params[key] ?? '')),
+  const keys = [...Object.keys(params), ...cleared];
+  const hasLiveMountFlags =
+    kind === 'lxc' &&
+    keys.some((key) => isDiskKey(kind, key)) &&
+    (await probe.isOlderThan(payload.node, firstVersionWith.liveMountFlags)) === false;
+  const offlineKeys = keys.filter((key) =>
+    requiresStop(kind, key, state.live, String(params[key] ?? ''), hasLiveMountFlags),
   );
   // The resource list can be 10s old and miss a recent start, so read the status from the guest itself.
   const needsStatus = offlineKeys.length > 0 || changes.some(({ key }) => key === 'memory');

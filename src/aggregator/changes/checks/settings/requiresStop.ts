@@ -6,8 +6,11 @@ import {
 } from '../../../../contract/intent/options/guestOptions.ts';
 import { isMediumChange } from './existingDisk.ts';
 
-/** The options that Proxmox changes on the disk of a running VM. Any change to a container's volume waits for a restart. */
-const liveDiskOption = /^(?:backup|replicate|shared|(?:m?bps|iops)\w*)=/;
+/** The options that Proxmox changes on the disk of a running guest. */
+const liveDiskOptions = {
+  qemu: /^(?:backup|replicate|shared|(?:m?bps|iops)\w*)=/,
+  lxc: /^(?:backup|replicate)=/,
+};
 
 const hotpluggableBuses: readonly (DeviceBus | null)[] = ['scsi', 'virtio', 'mp'];
 
@@ -16,12 +19,14 @@ const hotpluggableBuses: readonly (DeviceBus | null)[] = ['scsi', 'virtio', 'mp'
  *
  * @param config the guest's current configuration
  * @param value the new value; empty if the key is removed
+ * @param hasLiveMountFlags whether the node changes any option of a running container's volume
  */
 export function requiresStop(
   kind: 'qemu' | 'lxc',
   key: string,
   config: Readonly<Record<string, string>>,
-  value = '',
+  value: string,
+  hasLiveMountFlags: boolean,
 ): boolean {
   // These only discard a pending change.
   if ((config[key] ?? '') === value) return false;
@@ -45,7 +50,8 @@ export function requiresStop(
       (option) =>
         option.applies !== 'running' && optionText(option, config) !== optionText(option, { [key]: value }),
     );
-  if (kind === 'qemu' && fixedDiskOptions(config[key] ?? '') === fixedDiskOptions(value)) return false;
+  const hasOnlyLiveChanges = fixedDiskOptions(kind, config[key] ?? '') === fixedDiskOptions(kind, value);
+  if (hasOnlyLiveChanges && (kind === 'qemu' || hasLiveMountFlags)) return false;
   if (isMediumChange(config[key] ?? '', value)) return false;
   return (
     config[key] !== undefined ||
@@ -54,10 +60,10 @@ export function requiresStop(
   );
 }
 
-function fixedDiskOptions(disk: string): string {
+function fixedDiskOptions(kind: 'qemu' | 'lxc', disk: string): string {
   return disk
     .split(',')
-    .filter((part) => !liveDiskOption.test(part))
+    .filter((part) => !liveDiskOptions[kind].test(part))
     .sort()
     .join();
 }
