@@ -21,5 +21,10 @@ export function withDiskContents(content: string | null): string | null {
   return [...new Set([...types, ...types.flatMap((type) => diskContents.get(type) ?? [])])].join();
 }
 
+/** Returns whether a storage takes the volume of a setting, which has the content type `needed`. */
+export function takesVolume(content: readonly string[], needed: string, key: string): boolean {
+  return content.includes(needed) || (key === 'vmstate' && content.includes('vm-state'));
+}
+
 /** The content types of a storage, after {@link withDiskContents}. */
 export const pveContent = pveText.transform(withDiskContents);

@@ -7,6 +7,7 @@ import { HttpFailure } from '../../../http/httpFailure.ts';
 import { orNull } from '../../../http/orNull.ts';
 import type { GuestAddress } from '../../../pve/api/paths.ts';
 import type { StartNeed } from '../../../pve/startNeeds.ts';
+import { takesVolume } from '../../../pve/storageContent.ts';
 import type { ListedStorage, NeededContent } from '../startMonitor.ts';
 import type { EvidenceReader } from './startEvidence.ts';
 
@@ -119,7 +120,7 @@ async function checkNeed(need: StartNeed, search: ObstacleSearch): Promise<Verdi
   if (storage === undefined) return checkUnlistedStorage(volume.storage, search);
   const content = contentOf(need, guest);
   if (storage.content.length === 0) return unknown;
-  if (!storage.content.includes(content))
+  if (!takesVolume(storage.content, content, need.key))
     // Proxmox lists no volume of a type that is not allowed.
     return isContentEnforced(need, volume, guest)
       ? { is: 'missing', cause: 'storageContent', name: storage.storage, node: null, detail: content }

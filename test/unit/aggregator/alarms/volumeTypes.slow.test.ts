@@ -35,6 +35,22 @@ describe('a storage that allows volume types', function () {
       assert.equal(verdicts[0]?.verdict === 'blocked', blocked.length > 1, JSON.stringify(verdicts));
     });
 
+  for (const [content, isBlocked] of [
+    ['vm-state', false],
+    ['ct-vol', true],
+  ] as const)
+    it(`${isBlocked ? 'cannot' : 'can'} wake a VM whose saved state it holds with ${content}`, async () => {
+      site = new Site({ release: '9.3', guests: 4 });
+      Object.assign(site.storage('local'), { content });
+      site.guest(100).config.set('vmstate', 'local:100/vm-100-state-suspend-2026-01-01.raw');
+      await watchSite(site);
+      await site.run(minuteMs);
+      assert.equal(
+        site.aggregator.alarms.all().some(({ kind }) => kind === 'guestCannotStart'),
+        isBlocked,
+      );
+    });
+
   it('lets its guests reboot, migrate and be cloned', async () => {
     await watch('vm-vol,ct-vol');
     for (const step of [
