@@ -30,7 +30,7 @@ export const restoreOptionsSchema = lazyStrictObject(() => ({
   backup: backupVolumeSchema,
   /** Storage for all disks. Default: the storages that the guest used when it was backed up. */
   storage: storageNameSchema.optional(),
-  /** Keeps the MAC addresses and the SMBIOS UUID. Default: only if the guest gets its own VMID back, and no other guest has one of them. */
+  /** Keeps the MAC addresses and the SMBIOS UUID. Default: only if the guest gets its own VMID back or cannot get it, and no other guest has one of them. */
   keep_mac_addresses: z.boolean().optional(),
   /** Disconnects all network devices, so that the guest can run beside the original. */
   disconnect_network: z.boolean().optional(),
@@ -119,6 +119,13 @@ export const restorePreviewSchema = lazyObject(() => ({
   nodes: lenientRows(z.string()),
   /** The storages of `node` that can hold the disks. */
   storages: lenientRows(z.object({ name: z.string(), free_bytes: lenientNumber })),
+  replaces_original: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe(
+      'Set if the datacenter forbids the former VMID of a deleted guest, and no guest has its MAC addresses.',
+    ),
   ranked_findings: rankedFindingsField(),
   /** A finding with the verdict `blocked` prevents the restore. */
   findings: lenientRows(planFindingSchema),

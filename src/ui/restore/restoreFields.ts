@@ -84,7 +84,7 @@ export function restoreFields(
       initial:
         guest === null &&
         backup.owner?.vmid == null &&
-        (vmid ?? preview?.vmid ?? backup.vmid) === backup.vmid,
+        ((vmid ?? preview?.vmid ?? backup.vmid) === backup.vmid || preview?.replaces_original === true),
     }),
     isDisconnected: fields.checkbox('disconnect', {
       label: messages.disconnect(),

@@ -2,6 +2,7 @@ import { KeyedQueue } from '../../../../base/keyedQueue.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import { explain } from '../../../../contract/operate/findingCatalog.ts';
+import { isVacant } from '../../../../pve/api/readVmidState.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { InspectedBackup } from '../../facts/cluster/inspectedBackup.ts';
 import type { MacOwner } from '../../facts/clusterAccess.ts';
@@ -15,7 +16,7 @@ export interface MacChoice {
   readonly shouldKeep: boolean;
   /** Explains the choice in a preview; empty if it needs no explanation. */
   readonly findings: readonly CheckResult[];
-  /** Why the guest does not keep its addresses, although it has its own VMID. */
+  /** Why the guest does not keep its addresses, although it replaces its original. */
   readonly reason?: string;
 }
 
@@ -31,7 +32,7 @@ export interface MacRequest {
 const claimQueue = new KeyedQueue();
 
 /**
- * By default, a new guest keeps its addresses only with its own VMID, and if no other guest has one of them.
+ * By default, a new guest keeps its addresses only if it replaces its original, and if no other guest has one of them.
  *
  * @param planned the guests that the earlier steps of a preview create
  */
@@ -53,7 +54,7 @@ export async function claimMacs(
   probe: ClusterProbe,
   saveClaim: (macs: readonly string[]) => Promise<void>,
 ): Promise<MacChoice> {
-  if (!mayKeep(request)) return { shouldKeep: false, findings: [] };
+  if (!(await mayKeep(request, probe))) return { shouldKeep: false, findings: [] };
   const macs = macsIn(request.backup.config.values);
   const claims = await claimQueue.run(macs.join(), async () => {
     await saveClaim(macs);
@@ -86,8 +87,20 @@ export async function chooseOverwriteMacs(
   );
 }
 
-function mayKeep({ backup, vmid, requested }: MacRequest): boolean {
-  return requested ?? vmid === backup.listEntry.vmid;
+/** Returns whether the guest of a backup is gone, and the datacenter does not let it have its VMID back. */
+export async function needsOtherVmid({ listEntry }: InspectedBackup, probe: ClusterProbe): Promise<boolean> {
+  if (listEntry.vmid === null || listEntry.vmid < 100 || (await probe.facts()).guests.has(listEntry.vmid))
+    return false;
+  const state = await probe.vmidState(listEntry.vmid);
+  return state !== 'available' && isVacant(state);
+}
+
+async function replacesOriginal({ backup, vmid }: MacRequest, probe: ClusterProbe): Promise<boolean> {
+  return vmid === backup.listEntry.vmid || needsOtherVmid(backup, probe);
+}
+
+async function mayKeep(request: MacRequest, probe: ClusterProbe): Promise<boolean> {
+  return request.requested ?? replacesOriginal(request, probe);
 }
 
 async function chooseAmong(
@@ -96,7 +109,7 @@ async function chooseAmong(
   claims: readonly MacOwner[],
 ): Promise<MacChoice> {
   const { backup, vmid, requested } = request;
-  if (!mayKeep(request)) return { shouldKeep: false, findings: [] };
+  if (!(await mayKeep(request, probe))) return { shouldKeep: false, findings: [] };
   const macs = macsIn(backup.config.values);
   if (requested === undefined && macs.length > 0) {
     const { owners, unknownVmids } = await probe.fleetMacs();
@@ -109,7 +122,9 @@ async function chooseAmong(
   }
   return {
     shouldKeep: true,
-    findings: vmid === backup.listEntry.vmid ? [note('identity_kept', messages.identityKept.finding())] : [],
+    findings: (await replacesOriginal(request, probe))
+      ? [note('identity_kept', messages.identityKept.finding())]
+      : [],
   };
 }
 

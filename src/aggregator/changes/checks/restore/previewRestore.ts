@@ -19,7 +19,7 @@ import { checkMessages } from '../findings/findingMessages.ts';
 import { volumeFindings } from '../guards/guestData/volumeFindings.ts';
 import { guestSize } from '../settings/guestChanges.ts';
 import { readLocationBackups, usableLocations } from './backupList.ts';
-import { chooseMacs, chooseOverwriteMacs, type MacChoice } from './chooseMacs.ts';
+import { chooseMacs, chooseOverwriteMacs, type MacChoice, needsOtherVmid } from './chooseMacs.ts';
 import { memoryFindings, readUncommittedMemory } from './freeMemory.ts';
 import { damageFindings, findOriginal, inspectBackup } from './inspectBackup.ts';
 import { newGuestFindings } from './newGuestFindings.ts';
@@ -135,7 +135,13 @@ export async function previewRestore(
   const macs = (await probe.isVmidFree(vmid))
     ? await chooseMacs({ backup, vmid, requested: request.keep_mac_addresses }, probe)
     : null;
-  return toPreview(vmid, storage, macs, findings);
+  const replacesOriginal =
+    (await needsOtherVmid(backup, probe)) &&
+    (await chooseMacs({ backup, vmid, requested: undefined }, probe)).shouldKeep;
+  return {
+    ...toPreview(vmid, storage, macs, findings),
+    ...(replacesOriginal && { replaces_original: true }),
+  };
 }
 
 /** Prefers the node of the original guest, which has its storages and bridges, and then the most free memory. */
