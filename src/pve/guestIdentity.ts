@@ -87,6 +87,11 @@ export function haveOtherUids(a: UidFields, b: UidFields): boolean {
   return a.uid !== undefined && b.uid !== undefined && a.uid !== b.uid;
 }
 
+/** A node before 9.3 drops the `uid` together with the creation time. A later write adds only a new `uid`. */
+export function mayHaveRenewedUid({ createdAtSeconds }: Pick<GuestIdentity, 'createdAtSeconds'>): boolean {
+  return createdAtSeconds === null;
+}
+
 /** Whether two configurations under one VMID are of different guests. An upgrade adds a `uid` to the same guest. */
 export function wasReplaced(before: RawRow, after: RawRow): boolean {
   const a = parseGuestConfig({ meta: before.meta });

@@ -6,6 +6,7 @@ import {
   haveSameIds,
   isEmptied,
   isSameIdentity,
+  mayHaveRenewedUid,
   withoutUid,
 } from '../../../pve/guestIdentity.ts';
 import { type ContinuityProof, isArrival } from './vmidLedger.ts';
@@ -92,7 +93,7 @@ export function relateGuests(past: PastGuest, guest: KnownGuest): Relation {
 
 type Identified<Guest> = Guest & { readonly identity: GuestIdentity };
 
-/** Returns `null` if either lacks a `uid`, or a restore may have separated the `uid` from the data. */
+/** Returns `null` if either lacks a `uid`, or a restore or an older node may have separated the `uid` from the data. */
 function relateByUid(past: Identified<PastGuest>, guest: Identified<KnownGuest>): Relation | null {
   const { identity: saved, atSeconds, origin } = past;
   const { identity: current, timeline } = guest;
@@ -102,8 +103,9 @@ function relateByUid(past: Identified<PastGuest>, guest: Identified<KnownGuest>)
   const hasIds = haveSameIds(withoutUid(saved), withoutUid(current));
   if (saved.uid !== current.uid) {
     if (start?.type === 'restored' || proofs.length > 0) return null;
-    // A restore that no log shows can have brought the backup's data, but not its `uid`.
     const isNew = start?.type === 'created' || start?.type === 'cloned';
+    if (hasIds && mayHaveRenewedUid(current) && !(isNew && fromSeconds > atSeconds)) return null;
+    // A restore that no log shows can have brought the backup's data, but not its `uid`.
     return hasIds && !(isNew && !hasGapSince(fromSeconds, guest)) ? 'unproven' : 'other';
   }
   const arrivedSeconds = Math.max(fromSeconds, (current.registeredAtMs ?? 0) / 1000);

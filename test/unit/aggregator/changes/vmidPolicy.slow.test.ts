@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
 import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
 import { findVmid } from '../../../../src/aggregator/changes/facts/cluster/vmidAvailability.ts';
 import type { PlanReply } from '../../../../src/contract/intent/plan.ts';
@@ -106,6 +107,47 @@ describe('a datacenter with the option next-id', function () {
       assert.equal(vmid === 101, isAllowed);
       assert.equal((await operate(site, [restore(vmid)])).overall, 'succeeded');
     });
+
+  for (const [title, nextId, isReplacement] of [
+    ['keeps', unique, true],
+    ['does not keep', { unique: 1 }, false],
+  ] as const)
+    it(`${title} the addresses of a deleted guest under another VMID with ${JSON.stringify(nextId)}`, async () => {
+      await watch(nextId);
+      const net0 = site.guest(101).config.get('net0') ?? assert.fail();
+      const backup = await guestLives(site).backUp(101);
+      await guestLives(site).destroy(101);
+      await site.run(3 * minuteMs);
+      const outcomes: unknown[] = [];
+      // The first restore has the addresses by the time of the second.
+      for (const vmid of [201, 202]) {
+        const preview = await site.request<RestorePreview>('POST', '/operate/restore-preview', {
+          cluster: 'sim',
+          backup,
+          vmid,
+        });
+        await operate(site, [{ verb: 'restore', vmid, node, options: { backup, storage: 'nas' } }]);
+        outcomes.push([preview.replaces_original === true, site.guest(vmid).config.get('net0') === net0]);
+      }
+      assert.deepEqual(outcomes, [
+        [isReplacement, isReplacement],
+        [false, false],
+      ]);
+    });
+
+  it('does not advise the entry of a deleted guest to use its VMID again', async () => {
+    await watch(unique);
+    await guestLives(site).destroy(101);
+    const plan = async (fields: object) => {
+      const diffs = [{ op: 'ensure', kind: 'qemu', payload: { vmid: 101, ...fields } }];
+      return (await site.request<PlanReply>('POST', '/intent/plan', { cluster: 'sim', diffs })).verdicts[0];
+    };
+    assert.equal(
+      (await plan({ identity: 'name=old' }))?.message,
+      planFindingMessages.guestVanishedForGood({ vmid: 101 }),
+    );
+    assert.equal((await plan({ name: 'new' }))?.reason, 'vmid_not_allowed');
+  });
 
   it('gives clones, test restores and documents a VMID beyond a long run of used ones', async () => {
     for (let vmid = 105; vmid < 3_000; vmid += 1) site.actualState.formerVmids.add(vmid);

@@ -180,6 +180,8 @@ export const planFindingMessages = defineFindings('planFinding', {
     'VMID {vmid} has changed hands since this entry was last applied, and now belongs to {guest}. Remove the entry, or add "identity: {identity}" if it is meant for that guest.',
   guestVanished:
     'The guest of this entry no longer exists, and VMID {vmid} is free. Restore it from a backup, or remove the entry. To create a new guest instead, remove its "identity".',
+  guestVanishedForGood:
+    'The guest of this entry no longer has VMID {vmid}, and the datacenter does not allow that VMID again. Restore the guest unless you already have, and set "vmid" to its new VMID. To create a new guest instead, remove "vmid" and "identity", and add "node".',
   nodeMissing: 'VMID {vmid} does not exist yet. Add "node" to create it.',
   alreadyDeleted: informs(
     'Guest',

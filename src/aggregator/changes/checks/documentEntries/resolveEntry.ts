@@ -13,10 +13,11 @@ import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import type { GuestState } from '../../facts/cluster/guestState.ts';
 import { isBeingBuilt } from '../../facts/cluster/guestState.ts';
 import { readTaskHistory } from '../../facts/cluster/taskHistory.ts';
+import { newVmidFindings } from '../feasibility/newVmidFindings.ts';
 import { blocked, type CheckResult, note, warning } from '../findings/checkResult.ts';
 import { withBootDisk } from '../settings/bootDisk.ts';
 import { duplicateDeviceFindings } from '../settings/duplicateDevices.ts';
-import { hasIdentity, identityFieldOf } from '../settings/entryIdentity.ts';
+import { hasIdentity, isGuestWithIdentity, readIdentityField } from '../settings/entryIdentity.ts';
 import { guestChanges } from '../settings/guestChanges.ts';
 import { desiredDisks } from '../settings/guestParams.ts';
 import { desiredName, formatFields } from '../settings/optionChanges.ts';
@@ -89,7 +90,7 @@ async function matchGuest(
     const state = await (isPlainUpdate ? orNull(reading) : reading);
     if (await hasChangedHands(diff, probe, history)) {
       const fields = { vmid: guest.vmid, guest: guestLabel(guest) };
-      const own = state === null ? anyGuest : identityFieldOf(state.next);
+      const own = state === null ? anyGuest : await readIdentityField(probe, guest.vmid, state.next);
       return refuse(
         diff,
         blocked('guest_replaced', planFindingMessages.changedHands({ ...fields, identity: own }), 'vmid'),
@@ -101,7 +102,11 @@ async function matchGuest(
     // A guest that is known only by its name has another one once this entry has renamed it.
     const wasRenamed =
       identity?.startsWith('name=') === true && name !== null && hasIdentity(state.next, `name=${name}`);
-    if (!isPlainUpdate && !wasRenamed && (required === null || !hasIdentity(state.next, required)))
+    if (
+      !isPlainUpdate &&
+      !wasRenamed &&
+      (required === null || !(await isGuestWithIdentity(probe, guest.vmid, state.next, required)))
+    )
       return diff.op === 'create' && diff.isEnsure !== true ? { diff } : otherGuest(diff, guest);
     if (diff.op === 'create')
       return await resolveExisting(diff, { ...guest, node: guest.node }, state, probe);
@@ -147,8 +152,10 @@ async function resolveAbsent(diff: ParsedDiff, probe: ClusterProbe): Promise<Res
       diff,
       settled: unchanged(diff, [note('already_deleted', planFindingMessages.alreadyDeleted.finding())]),
     };
-  if (identity !== undefined)
-    return refuse(diff, blocked('guest_vanished', planFindingMessages.guestVanished({ vmid }), 'vmid'));
+  const [forbidden] = await newVmidFindings(probe, vmid);
+  const vanished = forbidden ? planFindingMessages.guestVanishedForGood : planFindingMessages.guestVanished;
+  if (identity !== undefined) return refuse(diff, blocked('guest_vanished', vanished({ vmid }), 'vmid'));
+  if (forbidden && node === '') return refuse(diff, forbidden);
   return node === ''
     ? refuse(diff, blocked('node_missing', planFindingMessages.nodeMissing({ vmid }), 'vmid'))
     : { diff };
@@ -164,7 +171,12 @@ async function resolveDeletion(
   const identity = requiredIdentity(diff.payload);
   const matches = async (required: string): Promise<boolean> =>
     guest.kind === diff.kind &&
-    hasIdentity((await probe.guestConfig(guest.node, guest.kind, vmid)).values, required);
+    isGuestWithIdentity(
+      probe,
+      vmid,
+      (await probe.guestConfig(guest.node, guest.kind, vmid)).values,
+      required,
+    );
   const isGone =
     identity === undefined
       ? diff.reason !== null && (await history?.wasDeleted(vmid, diff.reason))

@@ -9,6 +9,7 @@ import type { GuestAddress } from '../../../../pve/api/paths.ts';
 import { hasCopySettings } from '../../../collect/testCopies/copyMark.ts';
 import { maxConcurrentEntries } from '../../checks/documentEntries/resolveEntry.ts';
 import { configSettings, toBaseline } from '../../checks/settings/baseline.ts';
+import { readIdentityField } from '../../checks/settings/entryIdentity.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import type { ClusterFacts } from '../../facts/cluster/clusterFacts.ts';
 import { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
@@ -42,10 +43,12 @@ export async function exportDocument(
   const selected = selectGuests(facts, cluster, selection);
   const settings = new Map<GuestAddress, GuestState['next']>();
   const rawKeys = new Map<GuestAddress, string[]>();
+  const identities = new Map<GuestAddress, string>();
   await forEachBounded(selected, maxConcurrentEntries, async (guest) => {
     const { next } = await probe.guestState(guest.node, guest.kind, guest.vmid);
     if (selection.vmids !== undefined || !hasCopySettings(guest.vmid, next)) settings.set(guest, next);
     rawKeys.set(guest, await rawContainerKeys(probe, guest));
+    identities.set(guest, await readIdentityField(probe, guest.vmid, next));
   });
   const guests = selected.filter((guest) => settings.has(guest));
   const { isComplete = false } = selection;
@@ -55,7 +58,14 @@ export async function exportDocument(
     const { kind, vmid } = guest;
     const config = settings.get(guest) ?? {};
     const { fields, unmanaged } = exportGuest(guest, config, hasAllOptions, selection.hasBaseline);
-    const entry = { op: 'ensure', kind, vmid, ...fields, ...exportMembership(facts, guest) };
+    const entry = {
+      op: 'ensure',
+      kind,
+      vmid,
+      ...fields,
+      identity: identities.get(guest),
+      ...exportMembership(facts, guest),
+    };
     const raw = rawKeys.get(guest) ?? [];
     if (!hasAllOptions) return { entry, omitted: [...unmanaged, ...raw] };
     unmanaged.push(

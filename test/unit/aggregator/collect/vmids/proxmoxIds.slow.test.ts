@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { uniqueVmidsCommand } from '../../../../../src/contract/config/pveumCommands.ts';
+import type { PlanReply } from '../../../../../src/contract/intent/plan.ts';
 import type { FleetAlarm } from '../../../../../src/contract/model/alarms/fleetAlarm.ts';
 import type { FleetBackups } from '../../../../../src/contract/model/storage/backupCoverage.ts';
 import { registrationIn } from '../../../../../src/simulator/world/guestUid.ts';
@@ -63,6 +64,55 @@ describe("Proxmox's own IDs", function () {
     await admin.create('lxc', 100, 'wiki', { net0 });
     assert.equal(await isBlocked(), true);
   });
+
+  for (const kind of ['qemu', 'lxc'] as const)
+    it(`leave a ${kind} guest its backups after an older node has dropped its uid`, async () => {
+      await start('9.3', kind);
+      await admin.backUp(100);
+      await site.run(240_000);
+      const uid = uidOf(100);
+      site.guest(100).config.delete('meta');
+      await site.run(60_000);
+      await admin.rename(100, 'wiki');
+      await site.run(600_000);
+      assert.notEqual(uidOf(100) ?? uid, uid);
+      assert.deepEqual(
+        site.aggregator.alarms.all().filter((alarm) => alarm.kind === 'guestsLost'),
+        [],
+      );
+      const { guests } = await site.request<FleetBackups>('GET', '/fleet/backups');
+      assert.equal(guests[0]?.copies?.[0]?.usableCount, 1);
+    });
+
+  for (const isOwnBackup of [true, false])
+    it(`${isOwnBackup ? 'keep' : 'end'} an entry's tie after an overwrite with ${isOwnBackup ? 'its own' : "another guest's"} backup`, async () => {
+      await start('9.3');
+      await admin.create('lxc', 101, 'mail', { net0: net0.replace(/01$/, '02') });
+      await site.run(120_000);
+      const exportIdentity = async () => {
+        const { text } = await site.request<{ text: string }>(
+          'GET',
+          '/intent/clusters/sim/document?vmids=100',
+        );
+        return /identity: ["']?([^\s"']+)/.exec(text)?.[1] ?? assert.fail(text);
+      };
+      const isBlocked = async (identity: string) => {
+        const diffs = [{ op: 'update', kind: 'lxc', payload: { vmid: 100, identity, cores: 2 } }];
+        const { verdicts } = await site.request<PlanReply>('POST', '/intent/plan', { cluster: 'sim', diffs });
+        return verdicts[0]?.verdict === 'blocked';
+      };
+      const before = await exportIdentity();
+      await admin.restore(await admin.backUp(isOwnBackup ? 100 : 101), 100, {
+        force: 1,
+        'allow-identity-mismatch': 1,
+      });
+      await site.run(120_000);
+      assert.equal(before, `uid=${uidOf(100)}`);
+      assert.deepEqual(
+        [await isBlocked(before), await isBlocked(await exportIdentity())],
+        [!isOwnBackup, false],
+      );
+    });
 
   for (const [release, isEnforced, isOffered] of [
     ['9.3', false, true],
