@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { EventEmitter, once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -16,8 +17,7 @@ describe('the loss of the store of a direct connection', () => {
     writeFileSync(connectionStoreFile(folder, lab.id), 'journal');
   };
   const openWindow = (storeFolder = folder) => {
-    const answer = Promise.withResolvers<boolean>();
-    const restart = Promise.withResolvers<string>();
+    const events = new EventEmitter();
     const reported: string[] = [];
     const stores = new LostStores({
       state: {
@@ -25,15 +25,16 @@ describe('the loss of the store of a direct connection', () => {
         update: async (key, value) => void state.set(key, value),
       },
       folder: storeFolder,
-      report(name) {
+      async report(name) {
         reported.push(name);
-        return answer.promise;
+        await once(events, 'startAnew');
+        return true;
       },
-      onDidStartAnew: restart.resolve,
+      onDidStartAnew: (id) => events.emit('restart', id),
     });
-    const startAnew = (): Promise<string> => {
-      answer.resolve(true);
-      return restart.promise;
+    const startAnew = async (): Promise<string> => {
+      events.emit('startAnew');
+      return (await once(events, 'restart'))[0];
     };
     return { stores, reported, startAnew };
   };
