@@ -41,11 +41,11 @@ export function isTaskNotRecorded(failure: HttpFailure): boolean {
  * Returns whether a failed write may still have taken effect. Such a write is never retried, and its result must be
  * looked up. pveproxy returns 595 if it could not connect to the target node. Its related codes (596 broken pipe, 599
  * …) occur after the request was forwarded. An error response from the API server means that the call ended with that
- * error.
+ * error, except that the cluster file system reports an I/O error for a write that other nodes may have applied.
  */
 export function mayHaveTakenEffect(failure: HttpFailure): boolean {
   if (notExecutedCodes.has(failure.code)) return false;
   if (failure.code === 'nodeUnreachable') return failure.httpStatus !== 595;
-  if (failure.code === 'httpError') return failure.httpStatus === 502 || failure.httpStatus === 504;
-  return true;
+  if (failure.code !== 'httpError') return true;
+  return [502, 504].includes(failure.httpStatus ?? 0) || /\/etc\/pve\/.*Input\/output error/.test(failure.message);
 }
