@@ -7,7 +7,7 @@ import { outageRiskKinds } from '../model/nodeOutage.ts';
  * - `data_loss`: data that the call does not name will be lost, such as the last copy of a disk.
  * - `stays_down`: a guest that is meant to come back could not start again.
  * - `storage_users`: guests will lose the storage that another guest serves.
- * - `address_conflict`: a guest will start with the address of a running guest.
+ * - `address_conflict`: a guest will run with the address of a running guest.
  * - `system_disk`: a backup will be written to a node's system disk, because its storage is not mounted.
  * - `unproven_backup`: an unverified backup will overwrite a guest, with no room to test it or to save the guest.
  * - `unchecked`: the API token lacks a privilege to check whether other data will be lost.

@@ -1,3 +1,4 @@
+import { keepsAddress } from '../guards/duplicates/addressRisks.ts';
 import { isDiskKey, isVolumeKey } from '../../../../base/deviceKeys.ts';
 import { holdsGuestData, isOnStorage, parseDisk, parseDisks, sizeGibOf } from '../../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
@@ -180,7 +181,7 @@ export function predictCopy(
   const copy = planCopy(sized, template, facts);
   if ('code' in copy) return copy;
   const copied = copiedConfig(diff, template, copy);
-  const update = updateOfCopy(sized, copy, copied);
+  const update = withoutSharedAutostart(updateOfCopy(sized, copy, copied), copied);
   const movedDrive = misplacedCloudInitDrive(update, copied);
   if (movedDrive !== undefined && copied.protection === '1')
     return blocked(
@@ -191,6 +192,14 @@ export function predictCopy(
   const kept = { ...template, config: withoutDrive(template.config, movedDrive) };
   const [misplaced] = misplacedDiskFindings(sized, kept, copy, facts);
   return misplaced ?? { copy, config: withoutDrive(copied, movedDrive), update, movedDrive };
+}
+
+/** A clone that keeps its template's static address shares it with the other clones, so it starts at boot only on request. */
+function withoutSharedAutostart(update: ParsedDiff, copied: GuestConfigValues): ParsedDiff {
+  const isInherited = copied.onboot === '1' && update.payload.onboot === undefined;
+  return isInherited && keepsAddress(update.kind, copied, guestChanges(update, copied).config)
+    ? { ...update, payload: { ...update.payload, onboot: false } }
+    : update;
 }
 
 /** Compares a clone with the fresh copy of its template. */

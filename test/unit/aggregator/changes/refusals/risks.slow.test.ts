@@ -177,6 +177,38 @@ describe('a risk', function () {
       },
     ));
 
+  it('refuses a document that gives a running container the address of another running guest', () =>
+    withSite({ stage: [giveAddress(104, address), wait(2 * minuteMs)] }, async (site) => {
+      const apply = (ip: string, risks: RiskKind[] = []) => {
+        const payload = { vmid: 103, node: nodeOf(site, 103), nics: [{ key: 'net0', ip }] };
+        const body = { run_uuid: randomUUID(), diffs: [{ op: 'update', kind: 'lxc', payload }], accept_risks: risks };
+        return site.send('POST', `/intent/apply?cluster=${cluster}`, body);
+      };
+      const hasAddress = (ip: string) => site.guest(103).config.get('net0')?.includes(ip);
+      assert.match((await apply(address)).body, new RegExp(refused));
+      assert.equal(hasAddress(address), false);
+      await apply('192.0.2.77/24');
+      assert.equal(hasAddress('192.0.2.77/24'), true);
+      await apply(address, ['address_conflict']);
+      assert.equal(hasAddress(address), true);
+    }));
+
+  for (const [title, fields, onboot] of [
+    ["keeps its template's address", {}, '0'],
+    ['gets its own address', { nics: [{ key: 'net0', ip: '192.0.2.77/24' }] }, '1'],
+    ['asks for it', { onboot: true }, '1'],
+  ] as const)
+    it(`${onboot === '1' ? 'leaves' : 'turns off'} Start at boot of a document's clone that ${title}`, () =>
+      withSite({ stage: [operate(103, 'status/stop'), giveAddress(103, address)] }, async (site) => {
+        site.guest(103).config.set('onboot', '1');
+        await perform(site, [operate(103, 'template'), wait(minuteMs)]);
+        const payload = { vmid: 300, node, name: 'copy', template_vmid: 103, ...fields };
+        const body = { run_uuid: randomUUID(), diffs: [{ op: 'create', kind: 'lxc', payload }] };
+        await site.request('POST', `/intent/apply?cluster=${cluster}`, body);
+        await site.run(minuteMs);
+        assert.equal(site.guest(300).config.get('onboot') ?? '0', onboot);
+      }));
+
   it('refuses a whole document before any of it is applied', () =>
     withSite({ stage: [addToHa(100), removeDisk(100)] }, async (site) => {
       const fields = { ha: { state: 'stopped' }, description: 'retired' };

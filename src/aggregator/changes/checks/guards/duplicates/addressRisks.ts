@@ -1,3 +1,5 @@
+import { type RawRow } from '../../../../../pve/values.ts';
+import { isNicKey } from '../../../../../base/deviceKeys.ts';
 import { forEachBounded } from '../../../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
 import type { Effect } from '../../../../../contract/operate/effects.ts';
@@ -29,20 +31,60 @@ export async function readAddressRisks(
   { kind, vmid, node, status }: EffectSubject & { readonly status?: string | null | undefined },
 ): Promise<ExplainedFinding[]> {
   const starts = effects.some((effect) => effect.kind === 'runGuest' && effect.connects !== true);
-  const index = probe.api.staticAddresses?.();
-  if (!starts || index === undefined || kind === null || vmid === null || node === null) return [];
-  const read = async (guest: GuestAddress): Promise<NetworkAddress[]> => {
-    const config = await orNull(probe.guestConfig(guest.node, guest.kind, guest.vmid));
-    if (config === null) return [];
-    const values = { ...config.values, digest: config.digest };
-    index.record(guest, values);
-    return networkAddressesOf(guest.kind, values);
-  };
-  const isRunning = async (guest: GuestAddress): Promise<boolean> =>
-    (await orNull(probe.guestStatus(guest.node, guest.kind, guest.vmid)))?.status === 'running';
-  const own = (status ?? 'stopped') === 'stopped' ? await read({ kind, vmid, node }) : [];
-  if (own.length === 0 || (status == null && (await isRunning({ kind, vmid, node })))) return [];
+  if (!starts || kind === null || vmid === null || node === null) return [];
+  if ((status ?? 'stopped') !== 'stopped' || probe.api.staticAddresses?.() === undefined) return [];
+  const guest = { kind, vmid, node };
+  const own = await readAddresses(probe, guest);
+  if (own.length === 0 || (status == null && (await isRunning(probe, guest)))) return [];
+  return findConflicts(probe, guest, own);
+}
 
+/**
+ * Like {@link readAddressRisks}, for the addresses that new settings give to a running guest at once. A VM takes a new
+ * address only when it boots, so only its reconnected devices count.
+ */
+export async function readSettingAddressRisks(
+  probe: ClusterProbe,
+  guest: GuestAddress,
+  before: RawRow,
+  after: RawRow,
+): Promise<ExplainedFinding[]> {
+  const used = addressesIn(guest.kind, before).map(({ key }) => key);
+  const devices = Object.fromEntries(Object.entries(after).filter(([key]) => isNicKey(key)));
+  const added = addressesIn(guest.kind, { ...before, ...devices }).filter(({ key }) => !used.includes(key));
+  return added.length > 0 && (await isRunning(probe, guest)) ? findConflicts(probe, guest, added) : [];
+}
+
+/** Whether a copy with the settings `after` still has a static address of its source. */
+export function keepsAddress(kind: GuestAddress['kind'], source: RawRow, after: RawRow): boolean {
+  const used = addressesIn(kind, source).map(({ key }) => key);
+  return addressesIn(kind, after).some(({ key }) => used.includes(key));
+}
+
+/** Settings that were not read from Proxmox lack the digest that marks a complete configuration. */
+function addressesIn(kind: GuestAddress['kind'], settings: RawRow): NetworkAddress[] {
+  return networkAddressesOf(kind, { digest: '', ...settings });
+}
+
+async function readAddresses(probe: ClusterProbe, guest: GuestAddress): Promise<NetworkAddress[]> {
+  const config = await orNull(probe.guestConfig(guest.node, guest.kind, guest.vmid));
+  if (config === null) return [];
+  const values = { ...config.values, digest: config.digest };
+  probe.api.staticAddresses?.()?.record(guest, values);
+  return networkAddressesOf(guest.kind, values);
+}
+
+async function isRunning(probe: ClusterProbe, { node, kind, vmid }: GuestAddress): Promise<boolean> {
+  return (await orNull(probe.guestStatus(node, kind, vmid)))?.status === 'running';
+}
+
+async function findConflicts(
+  probe: ClusterProbe,
+  { vmid, node }: GuestAddress,
+  own: readonly NetworkAddress[],
+): Promise<ExplainedFinding[]> {
+  const index = probe.api.staticAddresses?.();
+  if (index === undefined) return [];
   const { guests, nodes } = await probe.facts();
   const online = new Set(nodes.flatMap(({ name, online }) => (online === false ? [] : name)));
   const others = [...guests.values()].flatMap((guest) =>
@@ -55,14 +97,14 @@ export async function readAddressRisks(
     (others.length <= maxLiveReads && guest.status !== 'stopped' && index.ageMs(guest.vmid) > maxAgeMs);
   // The newest guests are the likeliest copies, and the last to be indexed.
   const unread = others.filter(isOutdated).slice(-maxLiveReads);
-  await forEachBounded(unread, maxConcurrentReads, async (guest) => void (await read(guest)));
+  await forEachBounded(unread, maxConcurrentReads, async (guest) => void (await readAddresses(probe, guest)));
   const risks: ExplainedFinding[] = [];
   for (const { key, address, bridge } of own) {
     const users = index.usersOf(key);
     for (const guest of others.filter((other) => users.includes(other.vmid)))
       if (
-        (await isRunning(guest)) &&
-        (await read(guest)).some((used) => used.key === key) &&
+        (await isRunning(probe, guest)) &&
+        (await readAddresses(probe, guest)).some((used) => used.key === key) &&
         (guest.node === node || !(await isLocalBridge(probe.api, node, bridge)))
       )
         risks.push(messages.addressTaken.finding({ guest: guestLabel(guest), address, bridge }));
