@@ -9,8 +9,6 @@ export const netboxFindingMessages = defineMessages('netboxFinding', {
     "The plugin has no Proxmox endpoint for this cluster, so the plugin's records were skipped.",
   clusterUnlinked:
     'The cluster is not linked to the endpoint {endpoint}, because this version of the plugin links only clusters that it creates. To link it, see "Linking an existing cluster" in the manual.',
-  settingsUnreadable:
-    "The plugin's settings cannot be read, so its sync modes, overwrite flags, device name template and default roles were not applied. {reason}",
   siteUndecided:
     'The cluster was not created because its site depends on device matches that have not been confirmed. Confirm or reject all of the matches in a single sync.',
   allObjectsOfKind: 'All {kind} objects',

@@ -26,13 +26,11 @@ export interface PluginEndpoint {
   readonly name: string;
   readonly siteSlug: string | null;
   readonly tenantId: number | null;
-  /** The device name template, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}`. `null` if it is unknown. */
-  readonly deviceNameTemplate: string | null;
+  /** The device name template, with `{node}`, `{cluster}`, `{cluster_slug}` and `{endpoint}`. */
+  readonly deviceNameTemplate: string;
   readonly roles: DefaultRoles;
   /** Default roles by node name. They take precedence over the endpoint's. */
   readonly nodeRoles: ReadonlyMap<string, DefaultRoles>;
-  /** The error from reading the plugin's global settings, which supply the defaults. `null` if they were read. */
-  readonly settingsError: string | null;
   /**
    * The NetBox cluster that the endpoint owns, or `null` if it has none yet. Omitted before plugin 0.0.30, which lets
    * the sync link any cluster.

@@ -36,7 +36,7 @@ export const netboxSyncMessages = defineMessages('netboxSync', {
   tenantsUnreadable: 'Cannot read the tenants: {reason} Grant the token permission to view them.',
   tenantNotFound: 'NetBox has no tenant with the slug {slug}. Correct netbox.tenants.',
   syncOptionsUnreadable:
-    "Cannot read the plugin's overwrite settings: {reason} Grant the token permission to view them.",
+    "Cannot read the plugin's sync modes and overwrite settings: {reason} Grant the token permission to view the plugin's settings and Proxmox endpoints.",
   nodeOffline: '{node} is offline',
   unexpectedConfig: 'the configuration has an unexpected format',
 

@@ -103,7 +103,7 @@ function deviceName(
     endpoint: endpoint?.name ?? '',
   };
   return (
-    endpoint?.deviceNameTemplate?.replace(
+    endpoint?.deviceNameTemplate.replace(
       /\{(node|cluster|cluster_slug|endpoint)\}/g,
       (_all, name: keyof typeof parts) => parts[name],
     ) ?? null

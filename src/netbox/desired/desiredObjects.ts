@@ -43,12 +43,6 @@ export function buildDesiredObjects(source: FleetSource, globalSettings: NetBoxS
         : new PluginRecords(scope, endpoint.id, objects, settings.overwrite);
     if (records === null && settings.syncsPluginRecords && settings.endpoints !== null)
       objects.addNote(cluster.key, cluster.name, netboxFindingMessages.noPluginEndpoint.message());
-    if (endpoint?.settingsError != null)
-      objects.addNote(
-        cluster.key,
-        cluster.name,
-        netboxFindingMessages.settingsUnreadable.message({ reason: endpoint.settingsError }),
-      );
     records?.addCluster(source);
     for (const guest of guests) {
       if (mayBeTestCopy(guest) || (guest.template && settings.includeTemplates === false)) {

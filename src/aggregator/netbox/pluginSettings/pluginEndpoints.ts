@@ -37,12 +37,16 @@ export interface PluginConfiguration {
 }
 
 /** The token cannot view the plugin's overwrite flags and sync modes. */
-export class SyncOptionsUnreadableError extends Error {}
+export class SyncOptionsUnreadableError extends Error {
+  constructor(rejection: NetBoxRejectionError) {
+    super(netboxSyncMessages.syncOptionsUnreadable({ reason: rejection.message }));
+  }
+}
 
 /**
  * Returns the plugin's Proxmox endpoints with their effective settings.
  *
- * @throws SyncOptionsUnreadableError if the sync follows the plugin's settings and cannot see them
+ * @throws SyncOptionsUnreadableError if the token cannot see the plugin's settings, which may forbid a change
  */
 export async function readPluginEndpoints(
   client: NetBoxClient,
@@ -50,26 +54,17 @@ export async function readPluginEndpoints(
   sources: SyncOptionSources,
 ): Promise<PluginConfiguration> {
   const { followsPlugin = false } = sources;
-  const requireVisible = (rejection: NetBoxRejectionError): void => {
-    if (followsPlugin)
-      throw new SyncOptionsUnreadableError(
-        netboxSyncMessages.syncOptionsUnreadable({ reason: rejection.message }),
-      );
-  };
   const fields = [...defaultFields, ...endpointFeatureFields, ...syncOptionFields];
   const rows = await listEndpoints(client, fields);
   const syncOptions = mergeSyncOptions(sources);
   if (rows === null) return { endpoints: null, syncOptions };
-  if (rows instanceof NetBoxRejectionError) requireVisible(rows);
-  if (rows instanceof NetBoxRejectionError || (rows.length === 0 && !followsPlugin))
-    return { endpoints: [], syncOptions };
-  const [settings, nodes] = await allSettledOrThrow([
+  if (rows instanceof NetBoxRejectionError) throw new SyncOptionsUnreadableError(rows);
+  if (rows.length === 0 && !followsPlugin) return { endpoints: [], syncOptions };
+  const [globalSettings, nodes] = await allSettledOrThrow([
     readPluginSettings(client, [...new Set([...fields, ...featureFields, 'delete_orphans'])]),
     readPluginRecordsOnce(client, actual, 'pluginNode'),
   ]);
-  const isRejected = settings instanceof NetBoxRejectionError;
-  if (isRejected) requireVisible(settings);
-  const globalSettings = isRejected ? {} : settings;
+  if (globalSettings instanceof NetBoxRejectionError) throw new SyncOptionsUnreadableError(globalSettings);
   const syncOptionsOf = (row: Readonly<Record<string, unknown>>): SyncOptions =>
     mergeSyncOptions(
       sources,
@@ -77,7 +72,7 @@ export async function readPluginEndpoints(
     );
   const endpoints = rows.map((row) => ({
     ...toEndpoint(row),
-    deviceNameTemplate: firstDeviceNameTemplate(row, globalSettings) ?? (isRejected ? null : '{node}'),
+    deviceNameTemplate: firstDeviceNameTemplate(row, globalSettings) ?? '{node}',
     roles: firstDefaultRoles(row, globalSettings),
     nodeRoles: new Map(
       nodes
@@ -86,7 +81,6 @@ export async function readPluginEndpoints(
     ),
     marksOrphans: globalSettings.delete_orphans === true,
     features: featuresOf(row, globalSettings),
-    settingsError: isRejected ? settings.message : null,
     syncOptions: syncOptionsOf(row),
   }));
   return { endpoints, syncOptions: followsPlugin ? syncOptionsOf({}) : syncOptions };

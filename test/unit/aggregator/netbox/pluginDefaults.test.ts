@@ -1,6 +1,5 @@
+import { SyncOptionsUnreadableError } from '../../../../src/aggregator/netbox/pluginSettings/pluginEndpoints.ts';
 import assert from 'node:assert/strict';
-import { netboxFindingMessages } from '../../../../src/netbox/netboxFindingMessages.ts';
-import { messagePattern } from '../../../support/messagePattern.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
 import { update } from '../../../support/netbox/netboxFleet.ts';
@@ -88,21 +87,13 @@ describe("the plugin's global settings", () => {
     assert.deepEqual(await rolesOf(netbox), ['server', 'server', 'server', 'Container (LXC)']);
   });
 
-  it('cause a remark but no changes if the token cannot view them', async () => {
-    netbox = await startStandIn({ hasPlugin: true });
-    await registerEndpoint(netbox);
-    await set(netbox, {
-      node_device_name_template: '{node}.{cluster}',
-      default_role_qemu: await role(netbox, 'server'),
+  for (const hidden of [settingsPath, '/plugins/proxbox/endpoints/proxmox/'])
+    it(`block the sync if the token cannot view ${hidden}`, async () => {
+      netbox = await startStandIn({ hasPlugin: true });
+      await registerEndpoint(netbox);
+      (netbox.standIn ?? assert.fail()).intercept = ({ path }) =>
+        path === hidden ? { status: 403, body: '{"detail":"No permission."}' } : null;
+      await assert.rejects(update(netbox, fleet), SyncOptionsUnreadableError);
+      assert.deepEqual(await rolesOf(netbox), []);
     });
-    await update(netbox, fleet);
-    (netbox.standIn ?? assert.fail()).intercept = ({ path }) =>
-      path === settingsPath ? { status: 403, body: '{"detail":"No permission."}' } : null;
-    const { plan } = await update(netbox, fleet);
-    assert.deepEqual([plan.changes, plan.problems], [[], []]);
-    assert.match(
-      plan.notes.map(({ text }) => text).join(),
-      messagePattern(netboxFindingMessages.settingsUnreadable, { reason: 'No permission.' }),
-    );
-  });
 });
