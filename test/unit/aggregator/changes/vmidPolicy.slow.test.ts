@@ -1,3 +1,4 @@
+import { backupServer, local, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import assert from 'node:assert/strict';
 import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
 import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
@@ -10,7 +11,7 @@ import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { minuteMs } from '../../../support/alarmLifecycle/steps.ts';
-import { recover, setPower, watchSite } from '../../../support/recovery/recover.ts';
+import { finishRecovery, planFor, recover, setPower, startPlan, watchSite } from '../../../support/recovery/recover.ts';
 
 const unique = { unique: 1, enforce: 1 };
 const node = 'sim-n01';
@@ -179,6 +180,33 @@ describe('a datacenter with the option next-id', function () {
     assert.match(JSON.stringify(run), /VMID 105 /);
     assert.equal(site.guests.length, 4);
   });
+
+  for (const [title, isFormer, storage, outcome] of [
+    ['puts it back', true, 'nas', 'included'],
+    ['says that another job replaces it', true, 'pbs', 'job_merged'],
+    ['says that the guest leaves it', false, 'nas', 'job_left'],
+  ] as const)
+    it(`${title} if a job lists the former VMID of a recovered guest`, async () => {
+      await site.dispose();
+      const share = { ...nfs, content: 'images,rootdir,backup' };
+      site = new Site({ release: '9.3', nodes: 1, guests: 2, spec: { storages: [local, share, backupServer] } });
+      const nextRunMs = site.clock.now() + 600 * minuteMs;
+      site.actualState.backupJobs = [
+        { id: 'night', storage: 'pbs', nextRunMs, excludedVmids: [101] },
+        { id: 'own', storage, nextRunMs, vmids: [101] },
+      ];
+      await guestLives(site).backUp(101);
+      await watch(unique);
+      guestLives(site).lose(101);
+      site.actualState.formerVmids.add(101);
+      await site.run(5 * minuteMs);
+      const plan = await planFor(site, { source: 'sim', target: 'sim', former_jobs: isFormer });
+      const { new_vmid: vmid, findings } = plan.guests[0] ?? assert.fail();
+      await finishRecovery(site, await startPlan(site, plan));
+      const isIncluded = site.actualState.backupJobs.some(({ vmids }) => vmids?.includes(vmid ?? 0));
+      const codes = findings.map(({ code }) => code).filter((code) => /^job_(?:merged|left)$/.test(code));
+      assert.deepEqual([...(isIncluded ? ['included'] : []), ...codes], [outcome]);
+    });
 
   it('recovers each guest under its own VMID only if the target allows that', async () => {
     site.addSpare({ release: '9.3', nodes: 1, guests: 0 });

@@ -325,6 +325,11 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
     '{job} is not put back',
     'The former job {job} is not put back, because another one will back up this guest to {storage}.',
   ),
+  jobLeft: informs(
+    'Backup job',
+    'No longer in {job}',
+    'The job {job} will no longer include this guest. Add the guest to it afterward, or put back the former jobs.',
+  ),
   jobExists: informs(
     'Backup job',
     'Stays in {job}',

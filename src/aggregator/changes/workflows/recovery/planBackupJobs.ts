@@ -1,3 +1,4 @@
+import { type BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { holdsGuestData } from '../../../../base/guestDisk.ts';
 import { compareNatural } from '../../../../base/text.ts';
@@ -39,7 +40,7 @@ interface Membership extends JobMember {
   readonly former: SavedJob | undefined;
 }
 
-/** Adds a job to each guest that no job of the target includes. Rejects with `HttpFailure`. */
+/** Adds the jobs that each guest lacks. Rejects with `HttpFailure`. */
 export async function planBackupJobs(
   context: PlanContext,
   members: readonly JobMember[],
@@ -47,11 +48,11 @@ export async function planBackupJobs(
 ): Promise<void> {
   const memberships: Membership[] = [];
   for (const member of members) {
-    if (!(await needsJob(context, member))) continue;
     const { draft, guest } = member;
-    const formerJobs = context.choices.former_jobs ? draft.guest.setup?.backupJobs : undefined;
-    const storages = new Set<string>();
-    const candidates = (formerJobs ?? [undefined]).map((former) => {
+    const including = context.jobs.filter((job) => includesGuest(job, guest));
+    if (!(await mayGetJob(context, member, including))) continue;
+    const storages = new Set(including.map(({ storage }) => storage));
+    const candidates = missingJobs(context, member, including).map((former) => {
       const storage = chooseStorage(context, member, restoredFrom, former);
       return { former, storage, isMoved: storage !== former?.storage };
     });
@@ -95,13 +96,26 @@ function hasBackupsOn({ listings }: PlanContext, vmid: number, storage: string |
   return listings.get(vmid)?.some((list) => mayBeSameStorage(list.storage, storage)) === true;
 }
 
+/**
+ * Returns the former jobs to put back, or `undefined` for a new one. A guest that an existing job includes lacks only the
+ * jobs that still list its former VMID.
+ */
+function missingJobs({ choices, jobs }: PlanContext, { draft }: JobMember, including: readonly BackupJobRecord[]): readonly (SavedJob | undefined)[] {
+  const formerJobs = draft.guest.setup?.backupJobs;
+  if (including.length === 0) return (choices.former_jobs ? formerJobs : undefined) ?? [undefined];
+  if (choices.source !== choices.target) return [];
+  const lapsed = (formerJobs ?? []).filter(({ id }) => jobs.some((job) => job.id === id && job.enabled !== false && !including.includes(job)));
+  if (choices.former_jobs) return lapsed;
+  for (const { id } of lapsed) addFindings(draft, warning('job_left', messages.jobLeft.finding({ job: id })));
+  return [];
+}
+
 /** Also adds the findings about the existing jobs that will include the guest. */
-async function needsJob(context: PlanContext, { draft, guest }: JobMember): Promise<boolean> {
+async function mayGetJob(context: PlanContext, { draft, guest }: JobMember, jobs: readonly BackupJobRecord[]): Promise<boolean> {
   const {
     probe,
     choices: { backup_storage: chosen },
   } = context;
-  const jobs = context.jobs.filter((job) => includesGuest(job, guest));
   const restored = { ...guest, restoredIdentity: savedIdentityOf(draft.backup) };
   const exposed = draft.existing ? null : await findExposingJob(probe, jobs, restored);
   if (exposed !== null) {
@@ -117,7 +131,7 @@ async function needsJob(context: PlanContext, { draft, guest }: JobMember): Prom
   const [first] = jobs;
   if (first !== undefined && chosen != null && !draft.existing)
     addFindings(draft, note('job_exists', messages.jobExists.finding({ job: first.id, storage: chosen })));
-  return first === undefined && chosen !== null && draft.backup.config.values.template !== '1';
+  return chosen !== null && draft.backup.config.values.template !== '1';
 }
 
 function chooseStorage(
