@@ -48,4 +48,5 @@ export const capacityAlarmMessages = defineMessages('capacityAlarm', {
   cpuOverloadedExplanation:
     'Guests on this node are running slowly. HA may fence the node if its services are starved of CPU time.',
   migrateGuests: 'Migrate guests to other nodes.',
+  stopGuests: 'Shut down or limit the guests that use the most.',
 });

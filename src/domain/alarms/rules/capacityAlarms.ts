@@ -268,6 +268,7 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
     if (level === null) return [];
     const isOutOfMemory = memoryLevel === level;
     const guests = expectedGuests({ source, entry }, [node.name]);
+    const canMigrate = hasOtherOnlineNode(source, entry.id, id);
     return [
       clusterAlarm(entry, {
         kind: 'nodeExhausted',
@@ -281,10 +282,10 @@ export function loadAlarms({ source, entry }: AlarmContext): Alarm[] {
         impact: guests.length === 0 ? null : alarmMessages.guestsAffected.message({ count: guests.length }),
         guests,
         explanation: isOutOfMemory ? messages.outOfMemoryExplanation() : messages.cpuOverloadedExplanation(),
-        nextStep: messages.migrateGuests(),
+        nextStep: canMigrate ? messages.migrateGuests() : messages.stopGuests(),
         // Given a node, the command opens a picker with that node's guests.
         actions: [
-          ...(guests.length > 0 && hasOtherOnlineNode(source, entry.id, id)
+          ...(guests.length > 0 && canMigrate
             ? [{ ...operationButton('migrate', [id]), label: alarmMessages.migrateGuest() }, drainButton(id)]
             : []),
           ...commandButtons(id, 'top'),
