@@ -1,3 +1,4 @@
+import { registrationIn } from './guestUid.ts';
 import type { SimCluster, SimGuest } from './model.ts';
 import { hasManagerVersion, managerVersion } from './packages.ts';
 
@@ -24,7 +25,7 @@ export function cloneRefusal(cluster: SimCluster, guest: SimGuest, target: strin
 /** Like {@link cloneRefusal}, for the guest itself. A container gets an identity when its pending changes are applied. */
 export function moveRefusal(cluster: SimCluster, guest: SimGuest, target: string): IdentityRefusal | null {
   const getsIdentity = guest.type === 'lxc' && guest.startedAtMs !== null && guest.pending.size > 0;
-  return getsIdentity || guest.config.get('meta')?.includes('uid=')
+  return getsIdentity || registrationIn(guest.config) !== undefined
     ? cloneRefusal(cluster, guest, target)
     : null;
 }
