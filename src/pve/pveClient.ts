@@ -102,6 +102,12 @@ interface CallOptions {
 /** Proxmox allocates, formats and hot-plugs a device before it replies to a `PUT`. */
 const deviceTimeoutFactor = 12;
 
+/**
+ * A busy pveproxy can close an idle connection before its usual 5s. A read is then repeated, but a write cannot be, so
+ * writes reuse a connection only in quick succession.
+ */
+const writeIdleTimeoutMs = 250;
+
 const uploadTimeoutMs = 48 * 3_600_000;
 
 interface Ticket {
@@ -112,7 +118,8 @@ interface Ticket {
 
 /** Client for the API of one Proxmox node. */
 export class PveClient implements PveEndpoint {
-  readonly #http: HttpConnection;
+  readonly #reads: HttpConnection;
+  readonly #writes: HttpConnection;
   readonly #options: PveClientOptions;
   #ticket: Ticket | null = null;
   #login: Promise<Ticket> | null = null;
@@ -120,18 +127,20 @@ export class PveClient implements PveEndpoint {
 
   constructor(options: PveClientOptions) {
     this.#options = options;
-    this.#http = new HttpConnection({
+    const connection = {
       origin: options.origin,
       trust: options.trust,
       // A poll requests up to ten lists at once, and interactive requests must not queue behind them.
       maxSockets: 32,
       forwardsConnectionClose: true,
       maxBodyBytes,
-    });
+    };
+    this.#reads = new HttpConnection(connection);
+    this.#writes = new HttpConnection({ ...connection, idleTimeoutMs: writeIdleTimeoutMs });
   }
 
   get endpoint(): string {
-    return this.#http.endpoint;
+    return this.#reads.endpoint;
   }
 
   async get(path: string, timeoutMs = this.#options.timeoutMs, scan?: ResponseScanner): Promise<unknown> {
@@ -194,7 +203,8 @@ export class PveClient implements PveEndpoint {
   }
 
   dispose(): void {
-    this.#http.dispose();
+    this.#reads.dispose();
+    this.#writes.dispose();
   }
 
   async #call(method: RawRequest['method'], path: string, options: CallOptions = {}): Promise<unknown> {
@@ -220,7 +230,7 @@ export class PveClient implements PveEndpoint {
       ...(await this.#authHeaders(method)),
       ...(path.endsWith('/ceph/status') && { 'accept-encoding': 'gzip' }),
     };
-    const reply = await this.#http.request({
+    const reply = await (method === 'GET' ? this.#reads : this.#writes).request({
       method,
       path: `${apiBase}${path}`,
       headers:
@@ -258,7 +268,7 @@ export class PveClient implements PveEndpoint {
       username: credential.username,
       password: credential.password,
     }).toString();
-    const reply = await this.#http.request({
+    const reply = await this.#writes.request({
       method: 'POST',
       path: `${apiBase}/access/ticket`,
       headers: { 'content-type': 'application/x-www-form-urlencoded' },

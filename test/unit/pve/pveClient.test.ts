@@ -1,9 +1,21 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { httpMessages } from '../../../src/http/httpMessages.ts';
-import { PveClient } from '../../../src/pve/pveClient.ts';
+import { PveClient, sendDestroy } from '../../../src/pve/pveClient.ts';
 import { FakeClock } from '../../support/fakeClock.ts';
+
+function clientOf(server: http.Server, clock = new FakeClock()): PveClient {
+  return new PveClient({
+    origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    trust: { mode: 'verified' },
+    credential: { kind: 'token', token: 'test@pve!x=00000000-0000-0000-0000-000000000000' },
+    clock,
+    timeoutMs: 30_000,
+  });
+}
 
 describe('a failed Proxmox call', () => {
   let server: http.Server;
@@ -20,13 +32,7 @@ describe('a failed Proxmox call', () => {
     await new Promise<void>((resolve) => {
       server.listen(0, '127.0.0.1', resolve);
     });
-    client = new PveClient({
-      origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-      trust: { mode: 'verified' },
-      credential: { kind: 'token', token: 'test@pve!x=00000000-0000-0000-0000-000000000000' },
-      clock: new FakeClock(),
-      timeoutMs: 30_000,
-    });
+    client = clientOf(server);
   });
   after(() => {
     client.dispose();
@@ -89,13 +95,7 @@ describe('a call that pveproxy could not forward', () => {
     await new Promise<void>((resolve) => {
       server.listen(0, '127.0.0.1', resolve);
     });
-    client = new PveClient({
-      origin: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-      trust: { mode: 'verified' },
-      credential: { kind: 'token', token: 'test@pve!x=00000000-0000-0000-0000-000000000000' },
-      clock,
-      timeoutMs: 30_000,
-    });
+    client = clientOf(server, clock);
   });
   beforeEach(() => {
     requests = 0;
@@ -142,5 +142,43 @@ describe('a call that pveproxy could not forward', () => {
       await assert.rejects(client.get('/nodes/a/status'), { httpStatus: failure[0] });
     }
     assert.equal(requests, 3);
+  });
+});
+
+describe('a server that closes an idle connection just as the next request arrives', () => {
+  let server: http.Server;
+  let client: PveClient;
+  beforeEach(async () => {
+    const usedSockets = new WeakSet<object>();
+    server = http.createServer(({ socket }, response) => {
+      if (usedSockets.has(socket)) socket.destroy();
+      else response.end('{"data":"done"}');
+      usedSockets.add(socket);
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    client = clientOf(server);
+  });
+  afterEach(() => {
+    client.dispose();
+    server.close();
+    server.closeAllConnections();
+  });
+
+  const start = () => client.write('POST', '/nodes/a/lxc/100/status/start', {});
+
+  it('receives a write that follows a read', async () => {
+    await client.get('/version');
+    assert.equal(await start(), 'done');
+  });
+
+  it('receives a deletion that follows a read', async () => {
+    await client.get('/version');
+    assert.equal(await client[sendDestroy]('/nodes/a/lxc/100'), 'done');
+  });
+
+  it('receives a write one second after another', async () => {
+    await start();
+    await delay(1_000);
+    assert.equal(await start(), 'done');
   });
 });
