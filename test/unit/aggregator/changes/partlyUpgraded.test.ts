@@ -1,4 +1,10 @@
 import assert from 'node:assert/strict';
+import { createBudgets } from '../../../../src/aggregator/changes/checks/documentEntries/budgets.ts';
+import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
+import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
+import { prepareChange } from '../../../../src/aggregator/changes/workflows/guestPlans/makePlan.ts';
+import { enterMaintenance } from '../../../../src/aggregator/changes/workflows/operations/definitions/maintenance.ts';
+import { maintenanceMessages } from '../../../../src/aggregator/changes/workflows/operations/definitions/maintenanceMessages.ts';
 import { assessDrain } from '../../../../src/aggregator/changes/workflows/operations/drainPlan.ts';
 import { migrationCheckMessages } from '../../../../src/aggregator/changes/workflows/operations/migrationCheckMessages.ts';
 import {
@@ -6,7 +12,10 @@ import {
   blockersOf,
   findingsOf,
 } from '../../../../src/aggregator/changes/workflows/operations/migrationTargets.ts';
+import type { NodeSubject } from '../../../../src/aggregator/changes/workflows/operations/nodeSubject.ts';
+import type { ParsedDiff } from '../../../../src/contract/intent/diff.ts';
 import { parseMigrationCheck } from '../../../../src/pve/migrationPreconditions.ts';
+import type { GuestSpec } from '../../../../src/simulator/world/guestSpec.ts';
 import type { ReleaseName } from '../../../../src/simulator/world/release.ts';
 import recorded from '../../../support/fixtures/partlyUpgradedReplies.json' with { type: 'json' };
 import { RollingRig } from '../../../support/rollingSimulation/rollingRig.ts';
@@ -14,10 +23,14 @@ import { RollingRig } from '../../../support/rollingSimulation/rollingRig.ts';
 const guest = { vmid: 100, kind: 'qemu', node: 'n1', status: 'running' } as const;
 
 /** VM 100 runs on n1, and n2 has the most free memory. */
-async function startCluster(releases: readonly ReleaseName[], hasIdentity: boolean): Promise<RollingRig> {
+async function startCluster(
+  releases: readonly ReleaseName[],
+  hasIdentity: boolean,
+  options: Partial<GuestSpec> = {},
+): Promise<RollingRig> {
   const rig = await RollingRig.start({
     release: '9.3',
-    guests: [{ vmid: 100, node: 'n1' }],
+    guests: [{ vmid: 100, node: 'n1', ...options }],
     spec: {
       master: 'n3',
       nodes: releases.map((release, index) => ({
@@ -91,6 +104,47 @@ describe('a cluster that is partly upgraded', () => {
   it('drains an older node to one from which the guest can return', async () => {
     assert.deepEqual(await drainStep(await startCluster(['9.2', '9.3', '9.2'], false)), ['migrate', 'n3']);
     assert.deepEqual(await drainStep(await startCluster(['9.2', '9.3', '9.3'], false)), ['migrate', 'n2']);
+  });
+
+  it('blocks the plan of a clone only from a newer node to an older one', async () => {
+    const blockersOfClone = async (releases: readonly ReleaseName[], node: string) => {
+      const rig = await startCluster(releases, false, { template: true });
+      const payload = { vmid: 200, node, name: 'copy', template_vmid: 100 };
+      const diff: ParsedDiff = {
+        index: 0,
+        op: 'create',
+        kind: 'qemu',
+        netboxId: null,
+        reason: null,
+        payload,
+      };
+      const probe = new ClusterProbe(rig.cluster.intentCluster.api);
+      const { findings } = await rig.settle(prepareChange(diff, probe, createBudgets(), false));
+      return findings.flatMap(({ verdict, message }) => (verdict === 'blocked' ? message : []));
+    };
+    assert.deepEqual(await blockersOfClone(['9.3', '9.2', '9.3'], 'n2'), [
+      planFindingMessages.cloneTargetOutdated({ node: 'n2', source: 'n1', required: '9.2.33' }),
+    ]);
+    assert.deepEqual(await blockersOfClone(['9.3', '9.2', '9.3'], 'n3'), []);
+    assert.deepEqual(await blockersOfClone(['9.2', '9.2', '9.3'], 'n2'), []);
+  });
+
+  it('warns that maintenance mode may leave HA guests on a newer node', async () => {
+    const warningsOf = async (releases: readonly ReleaseName[], options: Partial<GuestSpec>) => {
+      const rig = await startCluster(releases, true, options);
+      const { api } = rig.cluster.intentCluster;
+      const subject = { node: 'n1' } as NodeSubject;
+      return rig.settle(
+        enterMaintenance.findings?.(subject, api, undefined, new ClusterProbe(api)) ?? assert.fail(),
+      );
+    };
+    const managed = { ha: { state: 'started' } } as const;
+    assert.deepEqual(await warningsOf(['9.3', '9.2', '9.3'], managed), [
+      maintenanceMessages.olderTargets.finding({ node: 'n1', nodes: 'n2', version: '9.2.33' }),
+    ]);
+    assert.deepEqual(await warningsOf(['9.3', '9.2', '9.3'], {}), []);
+    assert.deepEqual(await warningsOf(['9.3', '9.3', '9.3'], managed), []);
+    assert.deepEqual(await warningsOf(['9.2', '9.2', '9.3'], managed), []);
   });
 
   it('updates the older nodes first, so that no guest has to be shut down', async () => {

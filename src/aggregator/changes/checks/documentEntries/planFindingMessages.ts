@@ -214,6 +214,8 @@ export const planFindingMessages = defineFindings('planFinding', {
     'The storage of template {guest} does not support linked clones. Remove full_clone to create a full clone.',
   templateOnLocalStorage:
     '{disk} of template {guest} is on {storage}, which is local to {source} and not accessible from {node}. Create the guest on {source}.',
+  cloneTargetOutdated:
+    "{node} would drop the clone's unique ID, so Proxmox refuses to clone from {source} to it. Update {node} to Proxmox VE {required} or newer, or choose another node.",
   cloneTargetNotShared:
     '{storage} is local to {node}, and this copy cannot be made on {source} and migrated there. Create the guest on {source}, or choose a shared storage.',
   cloneStorageMissingOnSource:

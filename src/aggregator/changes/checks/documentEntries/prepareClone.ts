@@ -8,6 +8,7 @@ import type { GuestKind } from '../../../../contract/intent/guestPayload.ts';
 import type { GuestConfigValues } from '../../../../contract/intent/options/guestOptions.ts';
 import type { PlanChange } from '../../../../contract/intent/plan.ts';
 import { reasonCodes } from '../../../../contract/intent/reasonCodes.ts';
+import { firstVersionWith } from '../../../../contract/proxmoxVersions.ts';
 import { guestPath } from '../../../../pve/api/paths.ts';
 import { sourceOf } from '../../execution/guestCalls/devices.ts';
 import type { ClusterFacts } from '../../facts/cluster/clusterFacts.ts';
@@ -101,6 +102,7 @@ export async function prepareClone(
   const space = { kind, isLinked, probe, budgets };
   const findings = [
     ...(await templateFindings(template, isLinked && !hasNewTemplate, probe)),
+    ...(await outdatedTargetFindings(template, payload.node, probe)),
     ...(await spaceFindings(config, copy.node, space)),
   ];
   const checked = await checkUpdate(update, state, { owner, node: payload.node, probe, budgets });
@@ -312,6 +314,16 @@ async function templateFindings(
       ),
     );
   return [...findings, ...(await cloneSourceFindings(probe, node, template.config))];
+}
+
+async function outdatedTargetFindings(
+  template: Template,
+  node: string,
+  probe: ClusterProbe,
+): Promise<CheckResult[]> {
+  if (!(await probe.dropsIdentity(template.node, node))) return [];
+  const params = { node, source: template.node, required: firstVersionWith.guestIdentity };
+  return [blocked('target_not_allowed', planFindingMessages.cloneTargetOutdated(params), 'node')];
 }
 
 /** Checks the settings that the update leaves as the template has them against the clone's node. */

@@ -303,6 +303,12 @@ export class ClusterProbe {
     return (await this.isOlderThan(node, firstVersionWith.stricterGuestChecks)) === false;
   }
 
+  /** Returns whether a node is known to give guests an identity that the target would drop. Proxmox refuses such a move. */
+  async dropsIdentity(node: string, target: string): Promise<boolean> {
+    const isOutdated = (name: string) => this.isOlderThan(name, firstVersionWith.guestIdentity);
+    return node !== target && (await isOutdated(node)) === false && (await isOutdated(target)) === true;
+  }
+
   /**
    * Returns whether a node's Proxmox VE is older than a release; `null` when its version cannot be read.
    *

@@ -1,4 +1,6 @@
+import { formatNameList } from '../../../../../base/format.ts';
 import { reasonCodes } from '../../../../../contract/intent/reasonCodes.ts';
+import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import {
   type MaintenanceAction,
   maintenanceCommand,
@@ -49,11 +51,15 @@ export const enterMaintenance: MaintenanceOperation = {
   successMessage: () => messages.entered(),
   noOpMessage: () => messages.alreadyEntered(),
   async findings({ node }, _api, _options, probe) {
-    const containers = [...(await probe.facts()).guests.values()].filter(
-      (guest) => guest.node === node && guest.kind === 'lxc' && guest.haState === 'started',
+    const moving = [...(await probe.facts()).guests.values()].filter(
+      (guest) => guest.node === node && guest.haState === 'started',
     );
+    const containers = moving.filter(({ kind }) => kind === 'lxc');
     const params = { count: containers.length, guests: formatGuests(containers) };
-    return containers.length === 0 ? [] : [messages.containersRestart.finding(params)];
+    return [
+      ...(containers.length === 0 ? [] : [messages.containersRestart.finding(params)]),
+      ...(moving.length === 0 ? [] : await olderTargetFindings(node, probe)),
+    ];
   },
   followUp: (result, _options, context) => awaitHaDepartures(result, context),
 };
@@ -63,6 +69,15 @@ export const leaveMaintenance: MaintenanceOperation = {
   successMessage: () => messages.left(),
   noOpMessage: () => messages.alreadyLeft(),
 };
+
+/** HA ignores the versions of the nodes, and can choose the same older one again after each refused migration. */
+async function olderTargetFindings(node: string, probe: ClusterProbe): Promise<ExplainedFinding[]> {
+  const older: string[] = [];
+  for (const { name, online } of (await probe.facts()).nodes)
+    if (online === true && (await probe.dropsIdentity(node, name))) older.push(name);
+  const params = { node, nodes: formatNameList(older, 5), version: firstVersionWith.guestIdentity };
+  return older.length === 0 ? [] : [messages.olderTargets.finding(params)];
+}
 
 async function apiBlocker(
   action: MaintenanceAction,

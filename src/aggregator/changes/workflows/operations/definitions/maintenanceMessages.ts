@@ -1,4 +1,4 @@
-import { defineFindings, outage } from '../../../../../contract/operate/findingCatalog.ts';
+import { defineFindings, later, outage } from '../../../../../contract/operate/findingCatalog.ts';
 
 /** Refusals, warnings and results of the operations that switch HA maintenance mode. */
 export const maintenanceMessages = defineFindings('maintenance', {
@@ -10,6 +10,11 @@ export const maintenanceMessages = defineFindings('maintenance', {
     'Downtime',
     'HA will restart {count} {count:container|containers} on other nodes',
     'HA will stop {guests}, and start {count:it|them} on another node.',
+  ),
+  olderTargets: later(
+    'Older nodes',
+    'HA may fail to move guests to {nodes}',
+    'HA may choose {nodes}, where Proxmox refuses guests with a unique ID until Proxmox VE {version}. Those guests then stay on {node}. Drain the node instead.',
   ),
   entered: 'Maintenance mode is enabled.',
   left: 'Maintenance mode is disabled.',
