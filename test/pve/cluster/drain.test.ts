@@ -20,16 +20,19 @@ function defineTests(lab: Lab): void {
   const guests: Guest[] = [];
   after(() => lab.destroy(...guests));
 
-  it('migrates a cloud-init VM on local storage, a container and an HA guest, and brings them back', async function () {
+  it('migrates a guest on local storage, a container and an HA guest, and brings them back', async function () {
     await lab.requireFreeDrainNode(this);
-    const haVm = await lab.createVm(node);
-    const local = {
-      scsi0: await lab.newDisk(settings.localStorage),
-      ide2: `${settings.localStorage}:cloudinit`,
-    };
-    guests.push(haVm, await lab.createVm(node, local), await lab.createContainer(node));
+    const haGuest = await lab.createStartable(node);
+    const { localStorage } = settings;
+    const local = settings.runsVms
+      ? await lab.createVm(node, {
+          scsi0: await lab.newDisk(localStorage),
+          ide2: `${localStorage}:cloudinit`,
+        })
+      : await lab.createContainer(node, { rootfs: `${localStorage}:1` });
+    guests.push(haGuest, local, await lab.createContainer(node));
     await Promise.all(guests.map((guest) => guest.ensure('running')));
-    await haVm.ensureHa('started');
+    await haGuest.ensureHa('started');
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
     await lab.requireFreeDrainNode(this);
 

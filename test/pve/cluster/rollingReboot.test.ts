@@ -38,11 +38,11 @@ function defineTests(lab: Lab): void {
     const all = (await listNodes(pve)).map(({ name }) => name);
     const nodes = settings.rebootsAllNodes ? all : [drainNode];
     for (const node of nodes) await lab.requireFreeNode(this, node);
-    const haVm = await lab.createVm(drainNode);
-    const vm = await lab.createVm(settings.rebootsAllNodes ? nodeB : drainNode);
-    guests.push(haVm, vm, await lab.createContainer(drainNode));
+    const haGuest = await lab.createStartable(drainNode);
+    const plainGuest = await lab.createStartable(settings.rebootsAllNodes ? nodeB : drainNode);
+    guests.push(haGuest, plainGuest, await lab.createContainer(drainNode));
     await Promise.all(guests.map((guest) => guest.ensure('running')));
-    await haVm.ensureHa('started');
+    await haGuest.ensureHa('started');
     await pve.until(`the LRM of ${drainNode} to become active`, () => isLrmActive(pve, drainNode));
     await Promise.all(guests.map((guest) => guest.waitForBoot(settings.bootSeconds)));
     const homes = await Promise.all(guests.map((guest) => guest.state()));

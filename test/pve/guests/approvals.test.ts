@@ -34,7 +34,8 @@ function defineTests(lab: Lab): void {
   it('of a deletion does not cover a later snapshot', () =>
     assertInvalidatedBy({}, () => vm.write('POST', '/snapshot', { snapname: 'later' })));
 
-  it('of a rollback does not cover a start by another user, although the guest is stopped again', async () => {
+  it('of a rollback does not cover a start by another user, although the guest is stopped again', async function () {
+    lab.requireRunningVms(this);
     await vm.write('POST', '/snapshot', { snapname: 'newest' });
     await assertInvalidatedBy({ action: 'rollback', snapshot: 'newest' }, async () => {
       await vm.ensure('running');
@@ -42,10 +43,12 @@ function defineTests(lab: Lab): void {
     });
   });
 
-  it('of a deletion does not cover a start by HA', () =>
-    assertInvalidatedBy({}, async () => {
+  it('of a deletion does not cover a start by HA', async function () {
+    lab.requireRunningVms(this);
+    await assertInvalidatedBy({}, async () => {
       await vm.ensureHa('started');
       await vm.ensureNoHa();
       await vm.ensure('stopped');
-    }));
+    });
+  });
 }

@@ -192,7 +192,8 @@ function defineTests(lab: Lab): void {
       assert.equal((await plan(stale)).verdicts[0]?.reason, 'changed_since_edit');
     });
 
-  it('saves the cores and memory of a running VM as pending changes only when asked', async () => {
+  it('saves the cores and memory of a running VM as pending changes only when asked', async function () {
+    lab.requireRunningVms(this);
     const vm = track(await lab.createVm(layout.nodeA, { cores: 1 }));
     await vm.ensure('running');
     const pid = await vm.pid();

@@ -11,40 +11,42 @@ export default {
 function defineTests(lab: Lab): void {
   const { aggregator, layout } = lab;
   const noRetries = { max_restart: 0, max_relocate: 0 };
-  let vm: Guest;
+  let guest: Guest;
   before(async () => {
-    vm = await lab.createVm(layout.nodeA, { net0: `virtio,bridge=${missingBridge}` });
+    guest = await (lab.settings.runsVms
+      ? lab.createVm(layout.nodeA, { net0: `virtio,bridge=${missingBridge}` })
+      : lab.createContainer(layout.nodeA, { net0: `name=eth0,bridge=${missingBridge}` }));
   });
-  after(() => lab.destroy(vm));
+  after(() => lab.destroy(guest));
 
   it('fails the start with its cause', async () => {
-    await vm.ensureHa('stopped', 'stopped', noRetries);
-    const result = await aggregator.attempt({ operation: 'start', vmid: vm.vmid });
+    await guest.ensureHa('stopped', 'stopped', noRetries);
+    const result = await aggregator.attempt({ operation: 'start', vmid: guest.vmid });
     assert.equal(result.status, 'failed', describeItem(result));
     assert.ok(result.message?.includes(missingBridge), describeItem(result));
-    assert.equal(await vm.status(), 'stopped');
+    assert.equal(await guest.status(), 'stopped');
   });
 
   it('refuses to start or migrate it while it is in the error state', async () => {
-    await vm.ensureHa('started', 'error', noRetries);
-    const before = await vm.tasks();
-    await aggregator.expectRejected({ operation: 'start', vmid: vm.vmid });
+    await guest.ensureHa('started', 'error', noRetries);
+    const before = await guest.tasks();
+    await aggregator.expectRejected({ operation: 'start', vmid: guest.vmid });
     await aggregator.expectRejected({
       operation: 'migrate',
-      vmid: vm.vmid,
+      vmid: guest.vmid,
       options: { target: layout.nodeB },
     });
-    assert.deepEqual(await vm.tasks(), before);
+    assert.deepEqual(await guest.tasks(), before);
   });
 
   it('clears the error state by disabling the resource', async () => {
-    await vm.ensureHa('started', 'error', noRetries);
+    await guest.ensureHa('started', 'error', noRetries);
     await aggregator.expectSuccess({
       operation: 'set_ha_state',
-      vmid: vm.vmid,
+      vmid: guest.vmid,
       options: { state: 'disabled' },
     });
-    assert.equal((await vm.haConfig())?.state, 'disabled');
-    assert.equal((await vm.haService())?.state, 'stopped');
+    assert.equal((await guest.haConfig())?.state, 'disabled');
+    assert.equal((await guest.haService())?.state, 'stopped');
   });
 }

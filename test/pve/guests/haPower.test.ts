@@ -9,37 +9,37 @@ export default {
 
 function defineTests(lab: Lab): void {
   const { aggregator, layout, pve } = lab;
-  let vm: Guest;
+  let guest: Guest;
   before(async () => {
-    vm = await lab.createVm(layout.nodeB);
+    guest = await lab.createStartable(layout.nodeB);
   });
-  after(() => lab.destroy(vm));
+  after(() => lab.destroy(guest));
 
-  it('starts a VM through HA', async () => {
-    await vm.ensureHa('stopped');
-    await aggregator.expectSuccess({ operation: 'start', vmid: vm.vmid });
-    assert.equal(await vm.status(), 'running');
-    assert.equal((await vm.haConfig())?.state, 'started');
-  });
-
-  it('stops a VM through HA', async () => {
-    await vm.ensureHa('started');
-    await aggregator.expectSuccess({ operation: 'stop', vmid: vm.vmid });
-    assert.equal(await vm.status(), 'stopped');
-    assert.equal((await vm.haConfig())?.state, 'stopped');
+  it('starts a guest through HA', async () => {
+    await guest.ensureHa('stopped');
+    await aggregator.expectSuccess({ operation: 'start', vmid: guest.vmid });
+    assert.equal(await guest.status(), 'running');
+    assert.equal((await guest.haConfig())?.state, 'started');
   });
 
-  it('keeps a VM running that is started right after HA was set to ignore it', async () => {
-    await vm.ensureHa('stopped');
-    const { vmid } = vm;
-    const before = await vm.tasks();
+  it('stops a guest through HA', async () => {
+    await guest.ensureHa('started');
+    await aggregator.expectSuccess({ operation: 'stop', vmid: guest.vmid });
+    assert.equal(await guest.status(), 'stopped');
+    assert.equal((await guest.haConfig())?.state, 'stopped');
+  });
+
+  it('keeps a guest running that is started right after HA was set to ignore it', async () => {
+    await guest.ensureHa('stopped');
+    const { vmid } = guest;
+    const before = await guest.tasks();
     await aggregator.expectSuccess([
       { operation: 'set_ha_state', vmid, options: { state: 'ignored' } },
       { operation: 'start', vmid },
     ]);
-    assert.equal((await vm.haConfig())?.state, 'ignored');
-    assert.equal(await vm.haService(), undefined);
-    // The node's resource manager would shut the VM down in its next round.
+    assert.equal((await guest.haConfig())?.state, 'ignored');
+    assert.equal(await guest.haService(), undefined);
+    // The node's resource manager would shut the guest down in its next round.
     const lastRound = async (): Promise<number | undefined> => {
       const rows = await pve.get<{ id: string; timestamp?: number }[]>('/cluster/ha/status/current');
       return rows.find(({ id }) => id === `lrm:${layout.nodeB}`)?.timestamp;
@@ -48,9 +48,9 @@ function defineTests(lab: Lab): void {
       const seen = await lastRound();
       await pve.until('a round of the resource manager', async () => (await lastRound()) !== seen);
     }
-    assert.equal(await vm.status(), 'running');
+    assert.equal(await guest.status(), 'running');
     assert.deepEqual(
-      (await vm.tasks()).filter((upid) => !before.includes(upid) && /:qm(shutdown|stop):/.test(upid)),
+      (await guest.tasks()).filter((upid) => !before.includes(upid) && /:(qm|vz)(shutdown|stop):/.test(upid)),
       [],
     );
   });

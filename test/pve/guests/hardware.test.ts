@@ -23,6 +23,7 @@ function defineTests(lab: Lab): void {
     parseResponse(nodeResourcesSchema, await lab.aggregator.ok('GET', `${base}/nodes/${nodeA}/resources`));
 
   it('inserts and ejects an ISO image while the VM runs', async function () {
+    lab.requireRunningVms(this);
     const vm = track(await lab.createVm(nodeA, { ide2: 'none,media=cdrom' }));
     const source = await findSource(vm, (item) => item.type === 'iso' && item.nodes.includes(nodeA));
     if (source?.type !== 'iso') lab.skip(this, 'the cluster has no ISO image');
@@ -43,7 +44,8 @@ function defineTests(lab: Lab): void {
     assert.equal((await active(vm)).boot, 'order=scsi0;ide2');
   });
 
-  it('announces exactly the changes that stay pending', async () => {
+  it('announces exactly the changes that stay pending', async function () {
+    lab.requireRunningVms(this);
     const vm = track(await lab.createVm(nodeA, { hotplug: 'usb' }));
     await vm.ensure('running');
     const change = update(vm, {

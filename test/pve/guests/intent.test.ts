@@ -93,7 +93,8 @@ function defineTests(lab: Lab): void {
     assert.equal(await container.status(), 'running');
   });
 
-  it('rolls back a running VM only after a second person has approved', async () => {
+  it('rolls back a running VM only after a second person has approved', async function () {
+    lab.requireRunningVms(this);
     const vm = track(await lab.createVm(layout.nodeA, { cores: 1 }));
     await vm.write('POST', '/snapshot', { snapname: 'before' });
     await vm.write('PUT', '/config', { cores: 2 });

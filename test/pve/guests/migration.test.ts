@@ -14,10 +14,15 @@ function defineTests(lab: Lab): void {
   let guest: Guest | undefined;
   afterEach(() => lab.destroy(guest));
 
-  it('migrates a stopped VM, and then migrates it back while it is running', async () => {
+  it('migrates a stopped VM', async () => {
     guest = await lab.createVm(nodeA);
     await aggregator.expectSuccess({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeB } });
     assert.deepEqual(await guest.state(), { node: nodeB, status: 'stopped' });
+  });
+
+  it('migrates a running VM', async function () {
+    lab.requireRunningVms(this);
+    guest = await lab.createVm(nodeB);
     await guest.ensure('running');
     await aggregator.expectSuccess({ operation: 'migrate', vmid: guest.vmid, options: { target: nodeA } });
     assert.deepEqual(await guest.state(), { node: nodeA, status: 'running' });

@@ -16,7 +16,9 @@ function defineTests(lab: Lab): void {
     { numa: 1, memory: 512 },
     { numa: 1, memory: 1100 },
   ])
-    it(`agrees with Proxmox for memory hotplug with ${JSON.stringify(options)}`, async () => {
+    it(`agrees with Proxmox for memory hotplug with ${JSON.stringify(options)}`, async function () {
+      // Otherwise, the start would fail for any options.
+      lab.requireRunningVms(this);
       const vm = track(await lab.createVm(layout.nodeA, { hotplug: 'memory', ...options }));
       assert.equal((await aggregator.attempt({ operation: 'start', vmid: vm.vmid })).reason, 'memory_layout');
       await assert.rejects(vm.ensure('running'));

@@ -9,19 +9,20 @@ export default {
 
 function defineTests(lab: Lab): void {
   const { aggregator, layout, settings } = lab;
-  const vms: Guest[] = [];
-  after(() => lab.destroy(...vms));
+  const guests: Guest[] = [];
+  after(() => lab.destroy(...guests));
 
   it('adds six guests to HA in one run and keeps their power state', async function () {
-    while (vms.length < 6) vms.push(await lab.createVm(vms.length % 2 === 0 ? layout.nodeA : layout.nodeB));
-    const running = vms.slice(0, settings.maxRunning);
-    await Promise.all(running.map((vm) => vm.ensure('running')));
+    while (guests.length < 6)
+      guests.push(await lab.createStartable(guests.length % 2 === 0 ? layout.nodeA : layout.nodeB));
+    const running = guests.slice(0, settings.maxRunning);
+    await Promise.all(running.map((guest) => guest.ensure('running')));
     const startedAt = performance.now();
-    await aggregator.expectSuccess(vms.map(({ vmid }) => ({ operation: 'add_to_ha', vmid })));
+    await aggregator.expectSuccess(guests.map(({ vmid }) => ({ operation: 'add_to_ha', vmid })));
     if (this.test) this.test.title += `: the run took ${Math.round((performance.now() - startedAt) / 1000)}s`;
-    for (const vm of vms) {
-      const expected = running.includes(vm) ? ['started', 'running'] : ['stopped', 'stopped'];
-      assert.deepEqual([(await vm.haConfig())?.state, await vm.status()], expected);
+    for (const guest of guests) {
+      const expected = running.includes(guest) ? ['started', 'running'] : ['stopped', 'stopped'];
+      assert.deepEqual([(await guest.haConfig())?.state, await guest.status()], expected);
     }
   });
 }

@@ -15,13 +15,15 @@ function defineTests(lab: Lab): void {
   });
   after(() => lab.destroy(vm));
 
-  it('starts a VM', async () => {
+  it('starts a VM', async function () {
+    lab.requireRunningVms(this);
     await vm.ensure('stopped');
     await aggregator.expectSuccess({ operation: 'start', vmid: vm.vmid });
     assert.equal(await vm.status(), 'running');
   });
 
-  it('pauses and resumes a VM', async () => {
+  it('pauses and resumes a VM', async function () {
+    lab.requireRunningVms(this, ['suspend', 'resume']);
     await vm.ensure('running');
     await aggregator.expectSuccess({ operation: 'suspend', vmid: vm.vmid });
     assert.equal(await vm.status(), 'paused');
@@ -29,7 +31,8 @@ function defineTests(lab: Lab): void {
     assert.equal(await vm.status(), 'running');
   });
 
-  it('reverts a pending change', async () => {
+  it('reverts a pending change', async function () {
+    lab.requireRunningVms(this, ['revert']);
     await vm.ensure('running');
     const pendingCores = async () =>
       (await vm.get<{ key: string; pending?: unknown }[]>('/pending')).find(({ key }) => key === 'cores')
@@ -40,7 +43,8 @@ function defineTests(lab: Lab): void {
     assert.equal(await pendingCores(), undefined);
   });
 
-  it('reboots a VM', async () => {
+  it('reboots a VM', async function () {
+    lab.requireRunningVms(this);
     await vm.ensure('running');
     await vm.waitForBoot(settings.bootSeconds);
     const pid = await vm.pid();
@@ -49,7 +53,8 @@ function defineTests(lab: Lab): void {
     assert.notEqual(await vm.pid(), pid);
   });
 
-  it('shuts down a VM', async () => {
+  it('shuts down a VM', async function () {
+    lab.requireRunningVms(this);
     await vm.ensure('running');
     await vm.waitForBoot(settings.bootSeconds);
     await aggregator.expectSuccess({ operation: 'shutdown', vmid: vm.vmid });
@@ -57,7 +62,8 @@ function defineTests(lab: Lab): void {
   });
 
   // A reset keeps the uptime, so a test that follows it could not tell when the guest has booted.
-  it('resets a VM once for each step', async () => {
+  it('resets a VM once for each step', async function () {
+    lab.requireRunningVms(this, ['reset']);
     // If a VM is started right after a shutdown, Proxmox's own cleanup can hold its lock for 30 seconds.
     await lab.destroy(vm);
     vm = await lab.createVm(layout.nodeB);
@@ -70,7 +76,8 @@ function defineTests(lab: Lab): void {
     assert.equal(await vm.status(), 'running');
   });
 
-  it('stops a VM', async () => {
+  it('stops a VM', async function () {
+    lab.requireRunningVms(this);
     await vm.ensure('running');
     await aggregator.expectSuccess({ operation: 'stop', vmid: vm.vmid });
     assert.equal(await vm.status(), 'stopped');

@@ -77,6 +77,11 @@ export class Lab implements CleanupTarget {
     return guest;
   }
 
+  /** Creates a stopped guest that can be started: a VM, or a container if the nodes cannot run VMs. */
+  createStartable(node: string): Promise<Guest> {
+    return this.settings.runsVms ? this.createVm(node) : this.createContainer(node);
+  }
+
   /**
    * Proxmox dates tasks and backups in whole seconds, and only that order shows that a backup is of a new container. The
    * accelerated simulator can create a container and back it up within one second.
@@ -140,6 +145,11 @@ export class Lab implements CleanupTarget {
     for (const operation of operations) this.skippedOperations.add(operation);
     if (context.test) context.test.title += `: ${reason}`;
     return context.skip();
+  }
+
+  /** Skips the current test if the nodes cannot run VMs. */
+  requireRunningVms(context: Mocha.Context, operations: readonly OperationName[] = []): void {
+    if (!this.settings.runsVms) this.skip(context, 'the nodes cannot run VMs', operations);
   }
 
   /** Skips the current test if the drain node is running a guest that this run did not create. */

@@ -26,6 +26,9 @@ const callTimeoutMs = 60_000;
 /** To report one VM's status, Proxmox checks all running VMs of the node, and fails if one migrates away meanwhile. */
 const migrationRace = /unable to find configuration file for VM/;
 
+/** On a busy node, pveproxy can forward a call on a connection that the daemon behind it has just closed. */
+const droppedBehindProxy = /: 59[67] (Broken pipe|Connection reset|Unexpected end-of-file)/i;
+
 /** A minimal Proxmox client. It shares no code with the product, so that a fault there cannot hide in the checks. */
 export class Proxmox {
   readonly #options: ProxmoxOptions;
@@ -39,7 +42,11 @@ export class Proxmox {
   get<T>(path: string, params: Params = {}): Promise<T> {
     return this.#call<T>('GET', path, params).catch((error: unknown) => {
       // A reused connection may have been closed meanwhile.
-      if (error instanceof ProxmoxError && !migrationRace.test(error.message)) throw error;
+      if (
+        error instanceof ProxmoxError &&
+        ![migrationRace, droppedBehindProxy].some((race) => race.test(error.message))
+      )
+        throw error;
       return this.#call<T>('GET', path, params);
     });
   }

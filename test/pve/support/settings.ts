@@ -29,6 +29,7 @@ const variables = z.object({
   CA_FILE: z.string().optional(),
   AGGREGATOR_TOKEN: token.optional(),
   VM_OPTIONS: z.string().default(''),
+  RUN_VMS: z.enum(['yes', 'no']).default('yes'),
   DOWNLOAD_URL: z.url({ protocol: /^https?$/ }).optional(),
   CATALOG_TEMPLATE: z.string().optional(),
   BOOT_SECONDS: z.coerce.number().int().min(0).max(300).default(30),
@@ -54,6 +55,8 @@ export interface Settings {
   readonly downloadUrl: string | undefined;
   readonly catalogTemplate: string | undefined;
   readonly vmOptions: Readonly<Record<string, string>>;
+  /** Whether the nodes can start VMs. Stopped VMs are tested in any case. */
+  readonly runsVms: boolean;
   readonly bootSeconds: number;
   readonly maxRunning: number;
   readonly drainNode: string | undefined;
@@ -103,6 +106,7 @@ export function readSettings(env: Readonly<Record<string, string | undefined>>):
     downloadUrl: data.DOWNLOAD_URL,
     catalogTemplate: data.CATALOG_TEMPLATE,
     vmOptions: Object.fromEntries(new URLSearchParams(data.VM_OPTIONS)),
+    runsVms: data.RUN_VMS === 'yes',
     bootSeconds: data.BOOT_SECONDS,
     maxRunning: data.MAX_RUNNING,
     drainNode: data.DRAIN_NODE,

@@ -48,6 +48,7 @@ export function simulatedSettings({ name, url, token, authority }: SimulatedClus
     downloadUrl: 'https://images.example/small',
     catalogTemplate: templateCatalog[0]?.template,
     vmOptions: {},
+    runsVms: true,
     bootSeconds: 0,
     maxRunning: 8,
     drainNode: undefined,
