@@ -129,7 +129,7 @@ async function testRealCluster(): Promise<void> {
 }
 
 async function testSimulator(): Promise<void> {
-  const simulator = await startSimulatedClusters(['9.2', '8.4']);
+  const simulator = await startSimulatedClusters(['9.3', '9.2', '8.4']);
   try {
     const labs = simulator.clusters.map((cluster) =>
       testCluster({

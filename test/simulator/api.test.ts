@@ -54,7 +54,7 @@ describe('simulated API over HTTPS', () => {
       simulator.clusters.map(({ name, version, nodes }) => [name, version, nodes.length]),
       [
         ['lab', '8.4', 3],
-        ['prod', '9.2', 5],
+        ['prod', '9.3', 5],
         ['edge', '9.1', 1],
       ],
     );
@@ -74,7 +74,7 @@ describe('simulated API over HTTPS', () => {
     assert.equal(result.status, 200);
     assert.equal(result.headers['content-type'], 'application/json;charset=UTF-8');
     assert.deepEqual(Object.keys(result.json()), ['data']);
-    assert.equal((result.json().data as { release: string }).release, '9.2');
+    assert.equal((result.json().data as { release: string }).release, '9.3');
   });
 
   it('responds as a different node on each listener', async () => {
@@ -218,7 +218,7 @@ describe('simulated API over HTTPS', () => {
       assert.equal((await get('prod', '/cluster/ha/rules')).rows().length, 7);
     });
 
-    it('only 9.2 has the fencing row, the watchdog status and the disarm index entries', async () => {
+    it('only 9.2 and later have the fencing row, the watchdog status and the disarm index entries', async () => {
       for (const [name, has] of [
         ['lab', false],
         ['edge', false],

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { haCaptureNames, readCompressedFixture, readHaCapture } from '../support/fixtureFiles.ts';
+import { specsWithOlderProd } from '../support/olderProd.ts';
 import { type Row, WorldProbe } from './support/worldProbe.ts';
 
 interface Frame {
@@ -8,11 +9,12 @@ interface Frame {
 }
 
 /** The captures for the release that each cluster simulates. */
-const capturesOf: Record<string, RegExp> = {
-  lab: /^(09|19)-/,
-  prod: /^(0[1-8]|1[0-35-8]|20)/,
-  edge: /^(16|18)-/,
-};
+const capturesOf = [
+  ['lab', '8.4', /^(09|19)-/],
+  ['edge', '9.1', /^(16|18)-/],
+  ['prod', '9.2', /^(0[1-8]|1[0-35-8]|20)/],
+  ['prod', '9.3', /^(0[1-8]|1[0-35-8]|20)/],
+] as const;
 
 /** Real keys that are missing from the captures, which were recorded without locks, pools and node statistics. */
 const unrecordedKeys: Record<string, string[]> = {
@@ -105,10 +107,12 @@ describe('simulated payloads', () => {
       '/cluster/ha/groups',
       '/cluster/ha/rules',
     ];
-    for (const [cluster, pattern] of Object.entries(capturesOf)) {
-      it(`${cluster}: rows have exactly the keys and value types seen on that release`, async () => {
+    for (const [cluster, release, pattern] of capturesOf) {
+      it(`${release}: rows have exactly the keys and value types seen on that release`, async () => {
         const shapes = recordedShapes(framesOf(pattern), paths);
-        const probe = new WorldProbe();
+        if (release === '9.3') applyNewerShapes(shapes, paths);
+        const probe = new WorldProbe(1, release === '9.2' ? specsWithOlderProd() : undefined);
+        assert.equal(probe.world.cluster(cluster).world.release.name, release);
         const node = probe.world.cluster(cluster).world.nodes.keys().next().value ?? '';
         const check = (): void => {
           for (const path of paths) {
@@ -137,7 +141,7 @@ describe('simulated payloads', () => {
     });
 
     it('lab and prod: individual calls return the recorded errors', () => {
-      const probe = new WorldProbe();
+      const probe = new WorldProbe(1, specsWithOlderProd());
       const message = (cluster: string, node: string, path: string): string => {
         try {
           probe.get(cluster, node, path);
@@ -197,6 +201,22 @@ function recordedShapes(frames: readonly Frame[], paths: readonly string[]): Map
     }
   }
   return shapes;
+}
+
+/** Applies the keys that version 9.3 has added or dropped. Its recording has fewer situations than the captures. */
+function applyNewerShapes(shapes: Map<string, Shape>, paths: readonly string[]): void {
+  const changed = readCompressedFixture<Record<string, Row[]>>('clusterRows93');
+  const rows = changed['/cluster/ha/status/current'] ?? [];
+  for (const [kind, { required, types }] of recordedShapes([{ rows, changed }], paths)) {
+    const shape = shapes.get(kind);
+    if (shape === undefined) continue;
+    for (const key of shape.required) if (!types.has(key)) shape.required.delete(key);
+    for (const [key, keyTypes] of types) {
+      if (shape.types.has(key)) continue;
+      shape.types.set(key, keyTypes);
+      if (required.has(key) && !unrecordedKeys['/cluster/resources']?.includes(key)) shape.required.add(key);
+    }
+  }
 }
 
 function checkShape(shapes: Map<string, Shape>, path: string, row: Row): void {

@@ -87,6 +87,8 @@ describe('simulated HA over time', () => {
         status: 'unknown',
         pool: 'infra',
         tags: 'ci',
+        uid: before.uid,
+        rtime: before.rtime,
       });
       assert.deepEqual(probe.resource('prod', 'px-01', 'node/px-05'), {
         id: 'node/px-05',
@@ -211,6 +213,18 @@ describe('simulated HA over time', () => {
     probe.world.command('prod', (behavior, nowMs) => behavior.setQdevice('disconnected', nowMs));
     await probe.advanceSeconds(2);
     assert.equal(probe.haRow('prod', 'px-01', 'quorum').quorate, 0);
+  });
+
+  it('a request for maintenance mode is reported as queued until the manager has read it', async () => {
+    const flagsOf = (node: string): unknown[] => {
+      const row = probe.haRow('prod', 'px-01', `lrm:${node}`);
+      return [row['maintenance-request-queued'], row['maintenance-requested']];
+    };
+    probe.world.command('prod', (behavior, nowMs) => behavior.setNodeMaintenance('px-03', true, nowMs));
+    assert.deepEqual(flagsOf('px-03'), [1, 0]);
+    assert.deepEqual(flagsOf('px-04'), [0, 0]);
+    await probe.advanceSeconds(15);
+    assert.deepEqual(flagsOf('px-03'), [0, 1]);
   });
 
   it('maintenance moves started guests away and brings them back', async () => {

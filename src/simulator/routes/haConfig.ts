@@ -4,6 +4,7 @@ import { PveError } from '../pveError.ts';
 import type { ClusterView } from '../world/clusterView.ts';
 import type { HaGroup, HaResource, HaRule } from '../world/model.ts';
 import type { Random } from '../world/random.ts';
+import { isAtLeast } from '../world/release.ts';
 import { ruleErrors } from '../world/ruleErrors.ts';
 import { enumParameter, get, type Route, reply } from './route.ts';
 
@@ -94,7 +95,8 @@ function ruleRows(view: ClusterView): { rule: HaRule; row: Row }[] {
   return [...view.store.rules.values(), ...rulesOfGroups(view)].map((rule, index) => {
     const row: Row = { ...rule, resources: rule.resources.join(','), order: index + 1, digest };
     if (rule.type === 'node-affinity') {
-      row.strict = rule.strict ?? 0;
+      if (isAtLeast(view.cluster.release, '9.3')) row.affinity = 'positive';
+      else row.strict = rule.strict ?? 0;
       row.nodes = nodesText([...rule.nodes].sort(([a], [b]) => (a < b ? -1 : 1)));
     }
     const errors = rule.disable === 1 ? null : ruleErrors(rule, view.store);

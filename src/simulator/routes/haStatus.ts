@@ -1,5 +1,6 @@
 import type { ClusterView } from '../world/clusterView.ts';
 import { guestOfSid } from '../world/model.ts';
+import { isAtLeast } from '../world/release.ts';
 import { isMasterActive, lrmText, masterText, requestStateOf, verboseState } from './haStatusTexts.ts';
 import { get, type Route, reply } from './route.ts';
 
@@ -58,6 +59,7 @@ function currentRows(view: ClusterView): Row[] {
     else {
       row.status = lrmText(view, node, lrm);
       row.timestamp = lrm.timestamp;
+      if (isAtLeast(view.cluster.release, '9.3')) Object.assign(row, maintenanceRequest(view, node));
     }
     rows.push(row);
   }
@@ -67,6 +69,14 @@ function currentRows(view: ClusterView): Row[] {
     if (manager?.service_status[sid] === undefined) rows.push(serviceRow(view, sid));
   }
   return rows;
+}
+
+function maintenanceRequest({ store }: ClusterView, node: string): Row {
+  const isQueued = store.crmCommands.some((command) => command.endsWith(`-node-maintenance ${node}`));
+  return {
+    'maintenance-requested': store.managerStatus?.node_request?.[node]?.maintenance ? 1 : 0,
+    'maintenance-request-queued': isQueued ? 1 : 0,
+  };
 }
 
 function fencingRow(view: ClusterView): Row {

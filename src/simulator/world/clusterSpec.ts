@@ -125,6 +125,7 @@ export function buildCluster(spec: ClusterSpec, random: Random, nowMs: number, s
       groups: new Map((spec.groups ?? []).map((group) => [group.group, group])),
       rules: new Map((spec.rules ?? []).map((rule) => [rule.rule, rule])),
       guestNodes: new Map(),
+      crmCommands: [],
     },
     qdevice: 'none',
     quorate: true,

@@ -138,7 +138,7 @@ class LiveBehavior implements WorldBehavior {
         'Maintenance mode is unavailable because HA has never been active in this cluster.',
       );
     this.#requireQuorum();
-    this.#ha.queue.push(`${enabled ? 'enable' : 'disable'}-node-maintenance ${node.name}`);
+    this.#cluster.store.crmCommands.push(`${enabled ? 'enable' : 'disable'}-node-maintenance ${node.name}`);
     this.#cluster.revision += 1;
   }
 
@@ -205,11 +205,11 @@ class LiveBehavior implements WorldBehavior {
   }
 
   queueHaMove(command: 'migrate' | 'relocate', sid: string, target: string): void {
-    this.#ha.queue.push(`${command} ${sid} ${target}`);
+    this.#cluster.store.crmCommands.push(`${command} ${sid} ${target}`);
   }
 
   queueHaStop(sid: string, timeoutSeconds: number): void {
-    this.#ha.queue.push(`stop ${sid} ${timeoutSeconds}`);
+    this.#cluster.store.crmCommands.push(`stop ${sid} ${timeoutSeconds}`);
   }
 
   setHaResource(sid: string, change: { state?: RequestState; crmState?: ServiceState }): void {
@@ -224,12 +224,12 @@ class LiveBehavior implements WorldBehavior {
 
   disarm(mode: DisarmMode): void {
     this.#requireDisarmSupport();
-    this.#ha.queue.push(`disarm-ha ${mode}`);
+    this.#cluster.store.crmCommands.push(`disarm-ha ${mode}`);
   }
 
   arm(): void {
     this.#requireDisarmSupport();
-    this.#ha.queue.push('arm-ha');
+    this.#cluster.store.crmCommands.push('arm-ha');
   }
 
   setNodeLoad(name: string, cpuRatio: number): void {

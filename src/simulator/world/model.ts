@@ -80,6 +80,8 @@ export interface ClusterStore {
   rules: Map<string, HaRule>;
   /** The node that has each guest's configuration. */
   guestNodes: Map<number, string>;
+  /** Commands queued for the HA manager. */
+  crmCommands: string[];
 }
 
 export type NodePower = 'on' | 'off' | 'booting';
@@ -471,6 +473,7 @@ export function copyStore(store: ClusterStore): ClusterStore {
     groups: new Map(store.groups),
     rules: new Map(store.rules),
     guestNodes: new Map(store.guestNodes),
+    crmCommands: [...store.crmCommands],
   };
 }
 

@@ -11,9 +11,9 @@ export class WorldProbe {
   readonly clock = new FakeClock();
   readonly world: World;
 
-  constructor(speed = 1) {
+  constructor(speed = 1, specs = defaultClusterSpecs(false)) {
     this.world = new World({
-      specs: defaultClusterSpecs(false),
+      specs,
       clock: this.clock,
       seed: 1,
       speed,

@@ -19,7 +19,7 @@ export function prodSpec(): ClusterSpec {
   }));
   return {
     name: 'prod',
-    release: '9.2',
+    release: '9.3',
     configVersion: 12,
     scheduler: 'static',
     tagColors: { prod: 'c62828:ffffff', web: '1e88e5', db: '6a1b9a:ffffff' },

@@ -56,7 +56,6 @@ export class HaStack implements HaHost {
   readonly jobs: GuestJobs;
   readonly locks = new ClusterLocks();
   readonly watchdogs = new Watchdogs();
-  readonly queue: string[] = [];
   readonly #options: HaStackOptions;
   readonly #daemons = new Map<string, Daemons>();
   #nowMs: number;

@@ -42,8 +42,6 @@ export interface HaHost {
   readonly jobs: GuestJobs;
   readonly locks: ClusterLocks;
   readonly watchdogs: Watchdogs;
-  /** Commands queued for the manager. */
-  readonly queue: string[];
   /** Wall time, milliseconds. */
   readonly nowMs: number;
   /** HA time in seconds, which is wall-clock time multiplied by the simulation speed. */
@@ -196,11 +194,11 @@ export class NodeEnvironment implements HaEnvironment {
   }
 
   takeQueuedCommands(): string[] {
-    return this.#host.queue.splice(0);
+    return this.#cluster.store.crmCommands.splice(0);
   }
 
   hasQueuedCommands(): boolean {
-    return this.#host.queue.length > 0;
+    return this.#cluster.store.crmCommands.length > 0;
   }
 
   datacenter(): Datacenter {
