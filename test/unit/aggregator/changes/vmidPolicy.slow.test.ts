@@ -1,17 +1,24 @@
-import { backupServer, local, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import assert from 'node:assert/strict';
 import { planFindingMessages } from '../../../../src/aggregator/changes/checks/documentEntries/planFindingMessages.ts';
 import { ClusterProbe } from '../../../../src/aggregator/changes/facts/cluster/clusterProbe.ts';
 import { findVmid } from '../../../../src/aggregator/changes/facts/cluster/vmidAvailability.ts';
 import type { PlanReply } from '../../../../src/contract/intent/plan.ts';
 import type { RestorePreview } from '../../../../src/contract/operate/restore.ts';
+import { backupServer, local, nfs } from '../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { attachBackups } from '../../../../src/simulator/world/disasters.ts';
 import type { SimCluster } from '../../../../src/simulator/world/model.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { operate } from '../../../support/alarmLifecycle/operate.ts';
 import { Site } from '../../../support/alarmLifecycle/site.ts';
 import { minuteMs } from '../../../support/alarmLifecycle/steps.ts';
-import { finishRecovery, planFor, recover, setPower, startPlan, watchSite } from '../../../support/recovery/recover.ts';
+import {
+  finishRecovery,
+  planFor,
+  recover,
+  setPower,
+  startPlan,
+  watchSite,
+} from '../../../support/recovery/recover.ts';
 
 const unique = { unique: 1, enforce: 1 };
 const node = 'sim-n01';
@@ -168,6 +175,19 @@ describe('a datacenter with the option next-id', function () {
     assert.equal((await planCreation({ min_vmid: 4_000 })).vmid, 4_001);
   });
 
+  it('names the range as the obstacle of a restore once Proxmox finds no VMID in it', async () => {
+    await watch({ ...unique, lower: 100, upper: 104 });
+    const backup = await guestLives(site).backUp(101);
+    const { findings } = await site.request<RestorePreview>('POST', '/operate/restore-preview', {
+      cluster: 'sim',
+      backup,
+    });
+    assert.ok(
+      findings.some(({ code }) => code === 'vmid_not_allowed'),
+      JSON.stringify(findings),
+    );
+  });
+
   it('fails a clone for which the enforced range has no VMID left', async () => {
     await watch({ lower: 100, upper: 105, enforce: 1 });
     const backup = await guestLives(site).backUp(101);
@@ -189,7 +209,12 @@ describe('a datacenter with the option next-id', function () {
     it(`${title} if a job lists the former VMID of a recovered guest`, async () => {
       await site.dispose();
       const share = { ...nfs, content: 'images,rootdir,backup' };
-      site = new Site({ release: '9.3', nodes: 1, guests: 2, spec: { storages: [local, share, backupServer] } });
+      site = new Site({
+        release: '9.3',
+        nodes: 1,
+        guests: 2,
+        spec: { storages: [local, share, backupServer] },
+      });
       const nextRunMs = site.clock.now() + 600 * minuteMs;
       site.actualState.backupJobs = [
         { id: 'night', storage: 'pbs', nextRunMs, excludedVmids: [101] },

@@ -25,9 +25,17 @@ export async function isVmidFree(api: Pick<ClusterApi, 'get'>, vmid: number): Pr
   return isVacant(await checkVmid(api, vmid));
 }
 
-/** Reads the lowest free VMID within the datacenter's range. It is not reserved. Rejects with `HttpFailure`. */
+/**
+ * Reads the lowest free VMID within the datacenter's range. It is not reserved. If the range is used up, this is the
+ * first VMID above it, whose state says whether a guest may take it. Rejects with `HttpFailure`.
+ */
 export async function readNextVmid(api: Pick<ClusterApi, 'get'>): Promise<number> {
-  const vmid = await pveApi.nextVmid.read(api);
+  const vmid = await pveApi.nextVmid.read(api).catch((error: unknown) => {
+    const [, upper] =
+      (error instanceof HttpFailure && /any free VMID in range \[\d+, (\d+)\]/.exec(error.message)) || [];
+    if (upper === undefined) throw error;
+    return Number(upper);
+  });
   if (vmid >= 100) return vmid;
   throw new HttpFailure('unexpectedShape', 'the cluster', clusterProbeMessages.noFreeVmid());
 }
