@@ -92,9 +92,10 @@ export function mayHaveRenewedUid({ createdAtSeconds }: Pick<GuestIdentity, 'cre
   return createdAtSeconds === null;
 }
 
-/** Whether two configurations under one VMID are of different guests. An upgrade adds a `uid` to the same guest. */
+/** Whether two configurations under one VMID are of different guests. An upgrade adds a `uid` to the same guest, and an older node drops it. */
 export function wasReplaced(before: RawRow, after: RawRow): boolean {
   const a = parseGuestConfig({ meta: before.meta });
   const b = parseGuestConfig({ meta: after.meta });
+  if (a.uid !== undefined && after.meta === undefined) return false;
   return a.createdAtSeconds !== b.createdAtSeconds || haveOtherUids(a, b);
 }

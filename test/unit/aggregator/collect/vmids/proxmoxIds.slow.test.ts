@@ -72,7 +72,13 @@ describe("Proxmox's own IDs", function () {
       await site.run(240_000);
       const uid = uidOf(100);
       site.guest(100).config.delete('meta');
-      await site.run(60_000);
+      site.guest(100).config.set('cores', '3');
+      await site.run(900_000);
+      const { events } = await site.request<{ events: { kind: string }[] }>(
+        'GET',
+        '/fleet/history?cluster=sim&vmid=100',
+      );
+      assert.equal(events.filter((event) => event.kind === 'config').length, 1);
       await admin.rename(100, 'wiki');
       await site.run(600_000);
       assert.notEqual(uidOf(100) ?? uid, uid);
