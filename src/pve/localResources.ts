@@ -33,6 +33,7 @@ export interface ConfiguredLocalResources {
   readonly isLinkedClone: boolean;
   /** Whether the guest has a snapshot. */
   readonly hasSnapshot: boolean;
+  readonly hasUid?: boolean;
   readonly bridges?: string[];
   /** Sockets times cores of a VM. */
   readonly vcpus?: number;
@@ -92,6 +93,7 @@ export function parseLocalResources(
     ...resources.sorted(),
     ...(foreignVolumes.length === 0 ? {} : { foreignVolumes }),
     hasSnapshot: 'parent' in config,
+    ...(parsePropertyString(readText(config.meta) ?? '').pairs.has('uid') && { hasUid: true }),
     ...cpu,
     ...(machineVersion === undefined ? {} : { machineVersion }),
   };

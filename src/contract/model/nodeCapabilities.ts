@@ -42,6 +42,11 @@ export const nodeCapabilitiesSchema = lazyObject(() => ({
     .describe(
       'The newest machine version that its QEMU supports, such as `10.1`. Aggregators before 0.4.0 omit it.',
     ),
+  keepsGuestUids: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe("Whether its Proxmox VE is new enough to keep a guest's `uid`. Omitted if that is not known."),
   mappings: z
     .array(nodeMappingSchema)
     .nullable()

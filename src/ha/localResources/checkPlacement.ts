@@ -1,4 +1,5 @@
 import { joinSentences } from '../../base/text.ts';
+import { firstVersionWith } from '../../contract/proxmoxVersions.ts';
 import { checkCpu } from './checkCpu.ts';
 import { checkDevices } from './checkDevices.ts';
 import { checkDiskCopy, checkVolumeOwners } from './checkDiskCopy.ts';
@@ -33,6 +34,7 @@ const checks: readonly ((query: PlacementQuery) => PlacementFinding[])[] = [
   checkNetworks,
   checkCpu,
   checkQemu,
+  checkUid,
   checkHaRules,
   checkMemory,
 ];
@@ -90,6 +92,16 @@ export function summarize(findings: readonly PlacementFinding[]): string {
     ...findings.slice(0, maxListedFindings).map(({ text }) => text),
     omittedCount > 0 ? messages.moreReasons({ count: omittedCount }) : null,
   );
+}
+
+/** A newer node refuses to migrate a guest to one that would drop its `uid`. HA ignores that, and keeps trying. */
+function checkUid({ mode, guest, source, target }: PlacementQuery): PlacementFinding[] {
+  const isRefused =
+    guest.requirements?.hasUid === true && source?.keepsGuestUids === true && target.keepsGuestUids === false;
+  const params = { node: target.name, required: firstVersionWith.guestIdentity };
+  return isRefused && mode !== 'recover'
+    ? [finding('blocker', 'nodeVersion', messages.targetOutdated(params))]
+    : [];
 }
 
 /**

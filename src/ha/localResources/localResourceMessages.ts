@@ -108,6 +108,8 @@ export const localResourceMessages = defineFindings('haLocalResource', {
     'It currently runs on an {source} CPU, and its CPU type ({type}) might not be supported by the {target} CPU in {node}.',
   otherCpuVendor:
     'Live migration to {node} may crash the guest because it uses CPU type {type} and the CPU vendor would change from {source} to {target}.',
+  targetOutdated:
+    "{node} would drop the guest's unique ID, so Proxmox refuses the migration. Update {node} to Proxmox VE {required} or newer first.",
   qemuMissing: 'Cannot determine whether QEMU on {node} supports machine version {required}.',
   pinnedMachineTooNew:
     'It requires machine version {required}, but QEMU on {node} supports only up to {supported}. Update {node} first.',

@@ -9,9 +9,9 @@ import type { KnownCapabilities } from '../model/knownCapabilities.ts';
 import { unknownCapabilities } from '../model/knownCapabilities.ts';
 import {
   readBridges,
-  readCpu,
   readMappings,
   readNewestMachineVersion,
+  readPlatform,
   readStorageStatus,
 } from './nodeReads.ts';
 
@@ -68,12 +68,13 @@ export class CapabilityTracker {
 
   /** Restores the values from before a restart, except those that have already been read again. */
   restore(node: string, stored: NodeCapabilities): void {
-    const { bridges, inactiveBridges, cpu, newestMachineVersion, mappings } =
+    const { bridges, inactiveBridges, cpu, keepsGuestUids, newestMachineVersion, mappings } =
       this.#byNode.get(node) ?? unknownCapabilities;
     this.#update(node, {
       ...stored,
       ...(bridges === null ? {} : { bridges, inactiveBridges }),
       cpu: cpu ?? stored.cpu,
+      ...(keepsGuestUids !== undefined && { keepsGuestUids }),
       newestMachineVersion: newestMachineVersion ?? stored.newestMachineVersion ?? null,
       mappings: mappings ?? stored.mappings,
     });
@@ -147,6 +148,8 @@ export class CapabilityTracker {
   }
 
   #nodeReads({ nodes }: FleetRecords): ScheduledRead[] {
+    const keepsUids = (name: string) => this.#byNode.get(name)?.keepsGuestUids;
+    const isUpgrading = nodes.some(({ name }) => keepsUids(name) === true);
     return nodes
       .filter(({ online }) => online === true)
       .flatMap(({ name }): ScheduledRead[] => [
@@ -165,11 +168,9 @@ export class CapabilityTracker {
         },
         {
           key: `cpu ${name}`,
-          intervalMs: cpuIntervalMs,
-          run: async () => {
-            const cpu = await readCpu(this.#get, name);
-            return this.#update(name, cpu && { cpu });
-          },
+          // A node that lags behind the others is about to be updated.
+          intervalMs: isUpgrading && keepsUids(name) === false ? intervalMs : cpuIntervalMs,
+          run: async () => this.#update(name, await readPlatform(this.#get, name)),
         },
       ]);
   }

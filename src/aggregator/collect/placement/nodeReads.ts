@@ -1,6 +1,7 @@
 import { comparedCpuFeatures } from '../../../base/cpuModels.ts';
 import { isOlderMachine, machineVersionOf } from '../../../base/machineVersion.ts';
 import { parsePropertyString } from '../../../base/propertyString.ts';
+import { compareNatural } from '../../../base/text.ts';
 import type {
   MappingKind,
   NodeCapabilities,
@@ -8,10 +9,12 @@ import type {
   NodeMapping,
 } from '../../../contract/model/nodeCapabilities.ts';
 import type { Replica } from '../../../contract/model/storage/replication.ts';
+import { firstVersionWith } from '../../../contract/proxmoxVersions.ts';
 import { orNull } from '../../../http/orNull.ts';
 import { pveApi } from '../../../pve/api/pveApi.ts';
 import type { PveSource } from '../../../pve/api/reader.ts';
 import { splitBridges } from '../../../pve/bridgeCapabilities.ts';
+import type { PveNodeStatus } from '../../../pve/nodeDetail.ts';
 import type { PveNodeStorage } from '../../../pve/storageRecords.ts';
 import { toReplica } from '../replication/replicationState.ts';
 
@@ -28,10 +31,22 @@ export async function readBridges(get: PveSource, node: string): Promise<NodeBri
   return rows && splitBridges(rows);
 }
 
-/** Reads a node's CPU. Proxmox VE 8 reports no vendor, so the model name is used instead. */
-export async function readCpu(get: PveSource, node: string): Promise<NodeCpu | null> {
-  const info = (await orNull(pveApi.nodeStatus.read(get, { node })))?.cpuinfo;
-  if (info == null) return null;
+/** Reads the capabilities in a node's status. Returns `null` if it has no CPU. */
+export async function readPlatform(
+  get: PveSource,
+  node: string,
+): Promise<Pick<NodeCapabilities, 'cpu' | 'keepsGuestUids'> | null> {
+  const status = await orNull(pveApi.nodeStatus.read(get, { node }));
+  if (status?.cpuinfo == null) return null;
+  const version = status.pveversion?.split('/')[1];
+  return {
+    cpu: toCpu(status.cpuinfo),
+    ...(version && { keepsGuestUids: compareNatural(version, firstVersionWith.guestIdentity) >= 0 }),
+  };
+}
+
+/** Proxmox VE 8 reports no vendor, so the model name is used instead. */
+function toCpu(info: NonNullable<PveNodeStatus['cpuinfo']>): NodeCpu {
   const vendor = info.vendor === 'unknown' ? null : info.vendor;
   const flags = new Set(info.flags?.split(' '));
   return {

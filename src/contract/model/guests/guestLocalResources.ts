@@ -81,6 +81,11 @@ export const guestLocalResourcesSchema = lazyObject(() => ({
   hasSnapshot: lenientFlag.describe(
     'Whether the guest has a snapshot, which some kinds of migration cannot transfer.',
   ),
+  hasUid: z
+    .boolean()
+    .optional()
+    .catch(undefined)
+    .describe('Present if it has a `uid`, which an older node would drop.'),
   bridges: optionalNames.describe('The bridges and SDN vnets of its network devices.'),
   vcpus: z.number().optional().catch(undefined).describe('Sockets times cores of a VM.'),
   cpuType: z.string().optional().catch(undefined).describe('The CPU type of a VM, such as `host`.'),

@@ -14,6 +14,7 @@ import {
 } from '../../../../src/aggregator/changes/workflows/operations/migrationTargets.ts';
 import type { NodeSubject } from '../../../../src/aggregator/changes/workflows/operations/nodeSubject.ts';
 import type { ParsedDiff } from '../../../../src/contract/intent/diff.ts';
+import { localResourceMessages } from '../../../../src/ha/localResources/localResourceMessages.ts';
 import { parseMigrationCheck } from '../../../../src/pve/migrationPreconditions.ts';
 import type { GuestSpec } from '../../../../src/simulator/world/guestSpec.ts';
 import type { ReleaseName } from '../../../../src/simulator/world/release.ts';
@@ -77,7 +78,7 @@ describe('a cluster that is partly upgraded', () => {
     assert.deepEqual(await blockersWith({ 'cpu-flags': ['avx512'] }), rejected('cpu-flags'));
     assert.deepEqual(await blockersWith({ unavailable_storages: 'nas' }), rejected('unavailable_storages'));
     assert.deepEqual(await blockersWith(recorded.vmCheck.not_allowed_nodes.pve3), [
-      migrationCheckMessages.targetOutdated({ node: 'n2', required: '9.2.33' }),
+      localResourceMessages.targetOutdated({ node: 'n2', required: '9.2.33' }),
     ]);
     assert.deepEqual(await blockersWith({ 'cpu-flags': [] }), []);
   });
@@ -147,16 +148,17 @@ describe('a cluster that is partly upgraded', () => {
     assert.deepEqual(await warningsOf(['9.2', '9.2', '9.3'], managed), []);
   });
 
-  it('updates the older nodes first, so that no guest has to be shut down', async () => {
-    const rig = await startCluster(['9.3', '9.2', '9.2'], true);
-    assert.deepEqual((await rig.preview({ mode: 'reboot' })).shutdown_vmids, [100]);
-    for (const name of ['n2', 'n3'])
-      Object.assign(rig.node(name).packages.byName.get('pve-manager') ?? {}, { candidate: '9.3.1' });
-    const preview = await rig.begin({ mode: 'update' });
-    assert.deepEqual(preview.shutdown_vmids, []);
-    assert.deepEqual(
-      [(await rig.finish()).state, rig.reboots, rig.placementOf(100)],
-      ['succeeded', ['n2', 'n3', 'n1'], 'n1'],
-    );
-  });
+  for (const options of [{}, { ha: { state: 'started' } }] as const)
+    it(`updates the older nodes first, so that no guest has to be shut down (${JSON.stringify(options)})`, async () => {
+      const rig = await startCluster(['9.3', '9.2', '9.2'], true, options);
+      assert.deepEqual((await rig.preview({ mode: 'reboot' })).shutdown_vmids, [100]);
+      for (const name of ['n2', 'n3'])
+        Object.assign(rig.node(name).packages.byName.get('pve-manager') ?? {}, { candidate: '9.3.1' });
+      const preview = await rig.begin({ mode: 'update' });
+      assert.deepEqual(preview.shutdown_vmids, []);
+      assert.deepEqual(
+        [(await rig.finish()).state, rig.reboots, rig.placementOf(100)],
+        ['succeeded', ['n2', 'n3', 'n1'], 'n1'],
+      );
+    });
 });

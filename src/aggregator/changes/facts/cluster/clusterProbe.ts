@@ -26,8 +26,8 @@ import { readVolumeReferences, type VolumeReference } from '../../../../pve/volu
 import {
   type NodeBridges,
   readBridges,
-  readCpu,
   readNewestMachineVersion,
+  readPlatform,
   readReplicaStates,
   readRunningVersions,
   readStorageStatus,
@@ -343,7 +343,7 @@ export class ClusterProbe {
 
   /** Returns the CPU of a node; `null` when it cannot be read. */
   cpu(node: string): Promise<NodeCpu | null> {
-    return this.#memoize(`cpu ${node}`, () => readCpu(this.api, node));
+    return this.#memoize(`cpu ${node}`, async () => (await readPlatform(this.api, node))?.cpu ?? null);
   }
 
   /** Returns the CPU types that a node offers to VMs; `null` when they cannot be read. */

@@ -92,7 +92,7 @@ export function reportedBlockers(
       ? [finding('blocker', affinityTopic, migrationCheckMessages.targetViolatesNodeAffinity({ node }))]
       : []),
     ...optionalBlocker(outdated ? [outdated['required-version']] : [], 'nodeVersion', (required) =>
-      migrationCheckMessages.targetOutdated({ node, required }),
+      localResourceMessages.targetOutdated({ node, required }),
     ),
     ...optionalBlocker(rejection?.otherReasons ?? [], 'otherReason', (reasons) =>
       migrationCheckMessages.targetRejected({ node, reasons: plainText(reasons, 200) }),

@@ -20,8 +20,6 @@ export const migrationCheckMessages = defineFindings('migrationCheck', {
     'The guest cannot be live-migrated because it uses a mapped device ({devices}). Shut down the guest first.',
   targetLacksMappedDevice: 'A required mapped device ({devices}) is not available on {node}.',
   targetViolatesNodeAffinity: "{node} is not allowed by the guest's HA node affinity rule.",
-  targetOutdated:
-    "{node} would drop the guest's unique ID, so Proxmox refuses the migration. Update {node} to Proxmox VE {required} or newer first.",
   targetRejected:
     'Proxmox does not allow {node} as the target ({reasons}). The migration dialog in Proxmox shows the details.',
   returnNeedsUpdate: 'The guest can return to {node} only after that node has been updated.',
