@@ -2,8 +2,8 @@ import { LineCounter, parseDocument } from 'yaml';
 import type { core } from 'zod';
 import { type AggregatorConfig, aggregatorConfigSchema } from '../../contract/config/aggregatorConfig.ts';
 import { configFileMessages } from '../../contract/config/configFileMessages.ts';
-import { findPasteArtifacts } from '../../contract/schemas/pastedText.ts';
-import { findExceededLimit, maxYamlItems } from '../../contract/schemas/yamlLimits.ts';
+import { findPasteArtifacts } from '../../contract/source/pastedText.ts';
+import { findExceededLimit, maxYamlItems } from '../../contract/source/yamlLimits.ts';
 import { explainConfigIssue } from './configIssues.ts';
 
 /** Parses and validates the text of a configuration file. */

@@ -1,8 +1,8 @@
+import { parseSource, type SourcePath, type SourceRange } from '../../contract/source/sourceTree.ts';
 import type { SchemaNode } from './documentSchema.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
 import type { IntentLanguage } from './intentFile.ts';
 import { allowedValues, fieldsAt, schemasAt, typeText } from './schemaLookup.ts';
-import { parseSource, type SourcePath, type SourceRange } from './sourceTree.ts';
 
 /** Completions and hovers for intent documents. */
 

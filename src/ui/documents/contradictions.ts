@@ -2,8 +2,8 @@ import { formatNameList } from '../../base/format.ts';
 import { maxDiffs } from '../../contract/intent/diff.ts';
 import type { DocumentRule } from '../../contract/intent/haEntries.ts';
 import type { IntentDocument } from '../../contract/intent/intentDocument.ts';
+import type { SourcePath } from '../../contract/source/sourceTree.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
-import type { SourcePath } from './sourceTree.ts';
 
 /** An entry that cannot hold together with another one. */
 export interface Contradiction {

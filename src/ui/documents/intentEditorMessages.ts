@@ -3,19 +3,6 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 /** Diagnostics, hovers and template comments for intent documents. */
 export const intentEditorMessages = defineMessages('intentEditor', {
   emptyDocument: 'The document is empty. It must contain "version: 1", "cluster" and "guests".',
-  tooLong: 'The document has {length} characters, but the limit is {max}. Split it into several files.',
-  tooDeep: 'The document is nested more than {max} levels deep. Check its brackets and indentation.',
-  tooManyKeys: 'This map has more than {max} keys. Check that each entry of a list starts with a hyphen.',
-  tooManyItems:
-    'The lists and maps of the document have more than {max} items in total. Split it into several files.',
-  tooManyAliases: 'Aliases (*name) expand to more than {max} nodes. Replace some of them with their values.',
-  unparsable: 'The document could not be parsed.',
-  duplicateKey: 'Duplicate key "{key}". Remove one of the entries.',
-  multipleDocuments: 'A file can contain only one document. Move the content after "---" to a separate file.',
-  tabIndentation: 'This line is indented with a tab. YAML allows only spaces.',
-  circularAlias: 'Alias *{name} refers to a node that contains it.',
-  undefinedAnchor: 'Anchor &{name} is not defined before this alias.',
-  invalidJson: 'Invalid JSON.',
   duplicateVmid: 'VMID {vmid} is already used in this document. Each guest can have only one entry.',
   duplicateName: '{name} appears twice. Remove one entry.',
   groupsAndRules: 'A cluster has either HA groups (Proxmox VE 8) or HA rules (9). Remove one list.',

@@ -1,16 +1,16 @@
 import type * as z from 'zod';
 import { type IntentDocument, intentDocumentSchema } from '../../contract/intent/intentDocument.ts';
-import { findContradictions } from './contradictions.ts';
-import { intentEditorMessages } from './intentEditorMessages.ts';
-import type { IntentLanguage } from './intentFile.ts';
-import { schemaProblems } from './schemaProblems.ts';
 import {
   findPasteErrors,
   parseSource,
   type SourcePath,
   type SourceRange,
   type SourceTree,
-} from './sourceTree.ts';
+} from '../../contract/source/sourceTree.ts';
+import { findContradictions } from './contradictions.ts';
+import { intentEditorMessages } from './intentEditorMessages.ts';
+import type { IntentLanguage } from './intentFile.ts';
+import { schemaProblems } from './schemaProblems.ts';
 
 /** Parses and validates intent documents. */
 

@@ -1,8 +1,8 @@
 import { Lexer, parseDocument, stringify } from 'yaml';
 import { deepEqual } from '../../base/deepEqual.ts';
+import type { SourcePath, SourceTree } from '../../contract/source/sourceTree.ts';
+import { valueAt } from '../../contract/source/sourceTree.ts';
 import type { IntentLanguage } from './intentFile.ts';
-import type { SourcePath, SourceTree } from './sourceTree.ts';
-import { valueAt } from './sourceTree.ts';
 
 /** Replaces one value in the text of a document, and leaves the rest of the text as it is. */
 

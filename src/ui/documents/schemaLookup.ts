@@ -1,6 +1,6 @@
+import type { SourcePath } from '../../contract/source/sourceTree.ts';
 import type { SchemaNode } from './documentSchema.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
-import type { SourcePath } from './sourceTree.ts';
 
 /** Looks up the schema, keys and allowed values for a path in an intent document. */
 

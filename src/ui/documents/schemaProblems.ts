@@ -5,9 +5,9 @@ import { intentOps } from '../../contract/intent/diff.ts';
 import { exclusionOf } from '../../contract/intent/options/excludedOptions.ts';
 import { exclusionMessages } from '../../contract/intent/options/exclusionMessages.ts';
 import { optionOfField, optionsOfKey } from '../../contract/intent/options/guestOptions.ts';
+import type { SourcePath } from '../../contract/source/sourceTree.ts';
+import { valueAt } from '../../contract/source/sourceTree.ts';
 import { intentEditorMessages } from './intentEditorMessages.ts';
-import type { SourcePath } from './sourceTree.ts';
-import { valueAt } from './sourceTree.ts';
 
 /** Converts Zod validation issues into readable problems for an intent document. */
 

@@ -6,11 +6,11 @@ import type { IntentDocument } from '../../contract/intent/intentDocument.ts';
 import { documentEntries } from '../../contract/intent/intentDocument.ts';
 import type { Drift, PlanReply } from '../../contract/intent/plan.ts';
 import { reasonCodes } from '../../contract/intent/reasonCodes.ts';
+import type { SourcePath } from '../../contract/source/sourceTree.ts';
+import { valueAt } from '../../contract/source/sourceTree.ts';
 import type { IntentLanguage } from '../documents/intentFile.ts';
 import type { IntentDiagnostic, ParsedIntent } from '../documents/parseIntent.ts';
 import { formatValue, replacementText } from '../documents/replaceValue.ts';
-import type { SourcePath } from '../documents/sourceTree.ts';
-import { valueAt } from '../documents/sourceTree.ts';
 import { driftMessages } from './driftMessages.ts';
 import { messageOf } from './planError.ts';
 

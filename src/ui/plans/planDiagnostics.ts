@@ -3,8 +3,8 @@ import { plainText } from '../../base/text.ts';
 import type { DocumentGuest, IntentDocument } from '../../contract/intent/intentDocument.ts';
 import { documentEntries } from '../../contract/intent/intentDocument.ts';
 import type { ClassifiedFinding, PlanFinding, PlanReply, PlanVerdict } from '../../contract/intent/plan.ts';
+import type { SourcePath, SourceTree } from '../../contract/source/sourceTree.ts';
 import type { IntentDiagnostic } from '../documents/parseIntent.ts';
-import type { SourcePath, SourceTree } from '../documents/sourceTree.ts';
 import { planPageMessages } from './planPageMessages.ts';
 
 /** Maps the verdicts of a plan to diagnostics in the intent document. */

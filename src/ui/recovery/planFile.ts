@@ -5,9 +5,14 @@ import {
   type RecoveryPlan,
   recoveryChoicesSchema,
 } from '../../contract/operate/recovery.ts';
+import {
+  findPasteErrors,
+  parseSource,
+  type SourceError,
+  type SourceTree,
+} from '../../contract/source/sourceTree.ts';
 import { formatGuestLabel } from '../changes/planText.ts';
 import { schemaProblems } from '../documents/schemaProblems.ts';
-import { findPasteErrors, parseSource, type SourceError, type SourceTree } from '../documents/sourceTree.ts';
 import { recoveryViewMessages as messages } from './recoveryViewMessages.ts';
 
 /** Writes and reads the file of a recovery plan. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { ConfigError, parseConfigText } from '../../../src/aggregator/config/parseConfig.ts';
 import { configFileMessages } from '../../../src/contract/config/configFileMessages.ts';
 import { intentValidationMessages } from '../../../src/contract/intent/intentValidationMessages.ts';
-import { pastedTextMessages } from '../../../src/contract/schemas/pastedTextMessages.ts';
+import { pastedTextMessages } from '../../../src/contract/source/pastedTextMessages.ts';
 
 const valid = `clusters:
   - name: lab

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { findExceededLimit } from '../../../src/contract/schemas/yamlLimits.ts';
+import { findExceededLimit } from '../../../src/contract/source/yamlLimits.ts';
 
 describe('the limit on the items of a YAML text', () => {
   for (const [style, text, count] of [

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
-import { pastedTextMessages } from '../../../src/contract/schemas/pastedTextMessages.ts';
-import { intentEditorMessages } from '../../../src/ui/documents/intentEditorMessages.ts';
+import { pastedTextMessages } from '../../../src/contract/source/pastedTextMessages.ts';
+import { sourceMessages } from '../../../src/contract/source/sourceMessages.ts';
+import { parseSource } from '../../../src/contract/source/sourceTree.ts';
 import { parseIntent } from '../../../src/ui/documents/parseIntent.ts';
-import { parseSource } from '../../../src/ui/documents/sourceTree.ts';
 import { parsePlanFile } from '../../../src/ui/recovery/planFile.ts';
 
 const pairs = (length: number) => Array.from({ length }, (_, index) => `k${index}: 1`);
 const indented = (length: number) =>
   Array.from({ length }, (_, index) => `${' '.repeat(index)}a:`).join('\n');
-const tooDeep = intentEditorMessages.tooDeep({ max: 100 });
-const tooManyKeys = intentEditorMessages.tooManyKeys({ max: 1_000 });
+const tooDeep = sourceMessages.tooDeep({ max: 100 });
+const tooManyKeys = sourceMessages.tooManyKeys({ max: 1_000 });
 
 describe('a document or a recovery plan', () => {
   for (const [damage, text, message] of [

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { ConfigError, parseConfigText } from '../../../src/aggregator/config/parseConfig.ts';
 import { configFileMessages } from '../../../src/contract/config/configFileMessages.ts';
-import { intentEditorMessages } from '../../../src/ui/documents/intentEditorMessages.ts';
+import { sourceMessages } from '../../../src/contract/source/sourceMessages.ts';
+import { parseSource } from '../../../src/contract/source/sourceTree.ts';
 import { parseIntent } from '../../../src/ui/documents/parseIntent.ts';
-import { parseSource } from '../../../src/ui/documents/sourceTree.ts';
 import { parsePlanFile } from '../../../src/ui/recovery/planFile.ts';
 
 const max = 210_000;
@@ -11,13 +11,13 @@ const max = 210_000;
 describe('a file with very many items', () => {
   it('is refused as a document', () => {
     const { findings } = parseIntent(`guests:\n${'- 1\n'.repeat(480_000)}`, 'yaml');
-    assert.equal(findings[0]?.message, intentEditorMessages.tooManyItems({ max }));
+    assert.equal(findings[0]?.message, sourceMessages.tooManyItems({ max }));
   });
 
   it('is refused as a recovery plan, although no list or map has that many', () => {
     const text = JSON.stringify(Array.from({ length: 110_000 }, () => ({ a: 1 })));
     assert.partialDeepStrictEqual(parsePlanFile('plan.json', text), [
-      { message: intentEditorMessages.tooManyItems({ max }) },
+      { message: sourceMessages.tooManyItems({ max }) },
     ]);
   });
 

@@ -1,6 +1,6 @@
 import { queryRoutes } from '../../../contract/fleet/queryRoutes.ts';
 import type { GuestState } from '../../../contract/model/fleetQueries.ts';
-import { parseSource } from '../../../ui/documents/sourceTree.ts';
+import { parseSource } from '../../../contract/source/sourceTree.ts';
 import { CommandError } from '../../commandLine.ts';
 import { exitCodes } from '../../exitCodes.ts';
 import { defineCommand, withCluster } from '../common/operatorCommand.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { planReplySchema } from '../../../../src/contract/intent/plan.ts';
+import { sourceMessages } from '../../../../src/contract/source/sourceMessages.ts';
 import { type CompletionSource, completionsAt } from '../../../../src/ui/documents/completions.ts';
 import { intentJsonSchema } from '../../../../src/ui/documents/documentSchema.ts';
 import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
@@ -35,7 +36,7 @@ describe('editing help for an intent document', () => {
     assert.deepEqual(messages(document(...base, 'disks: [{ key: scsi0, size_gib: }]')), [
       intentEditorMessages.emptyValue({ field: 'disks.0.size_gib' }),
     ]);
-    assert.equal(messages(`${document(...base)}\n\tcores: 2`)[0], intentEditorMessages.tabIndentation());
+    assert.equal(messages(`${document(...base)}\n\tcores: 2`)[0], sourceMessages.tabIndentation());
     assert.match(
       messages(document(...base, `memory_mib: ${4096 * 1024 ** 2}`))[0] ?? '',
       messagePattern(intentEditorMessages.looksLikeBytes, { value: 4096, unit: 'MiB' }),

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { sourceMessages } from '../../../../src/contract/source/sourceMessages.ts';
 import { intentEditorMessages } from '../../../../src/ui/documents/intentEditorMessages.ts';
 import { parseIntent } from '../../../../src/ui/documents/parseIntent.ts';
 import { messagePattern } from '../../../support/messagePattern.ts';
@@ -129,12 +130,9 @@ describe('parsing an intent document', () => {
   it('rejects YAML-only syntax in JSON', () => {
     assert.match(
       diagnostics('{"version": 1, "cluster": "lab", "guests": [],}', 'json')[0] ?? '',
-      messagePattern(intentEditorMessages.invalidJson),
+      messagePattern(sourceMessages.invalidJson),
     );
-    assert.match(
-      diagnostics("{'version': 1}", 'json')[0] ?? '',
-      messagePattern(intentEditorMessages.invalidJson),
-    );
+    assert.match(diagnostics("{'version': 1}", 'json')[0] ?? '', messagePattern(sourceMessages.invalidJson));
   });
 
   it('explains what an empty document must contain', () => {
@@ -173,14 +171,14 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
 
   it('explains invalid aliases, tags, duplicate keys and multiple documents', () => {
     const cases: readonly (readonly [from: string, to: string, expected: string])[] = [
-      ['node: pve2', 'node: *home', `*home → ${intentEditorMessages.undefinedAnchor({ name: 'home' })}`],
-      ['guests:', 'guests: &all\n  - *all', `*all → ${intentEditorMessages.circularAlias({ name: 'all' })}`],
+      ['node: pve2', 'node: *home', `*home → ${sourceMessages.undefinedAnchor({ name: 'home' })}`],
+      ['guests:', 'guests: &all\n  - *all', `*all → ${sourceMessages.circularAlias({ name: 'all' })}`],
       ['name: web-4', 'name: !secret web-4', '!secret → Unresolved tag: !secret.'],
-      ['name: web-4', 'node: pve1', `node → ${intentEditorMessages.duplicateKey({ key: 'node' })}`],
+      ['name: web-4', 'node: pve1', `node → ${sourceMessages.duplicateKey({ key: 'node' })}`],
       [
         'reason: decommissioned\n',
         'reason: decommissioned\n---\nversion: 1\n',
-        `--- → ${intentEditorMessages.multipleDocuments()}`,
+        `--- → ${sourceMessages.multipleDocuments()}`,
       ],
     ];
     for (const [from, to, expected] of cases)

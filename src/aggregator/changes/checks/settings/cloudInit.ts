@@ -2,7 +2,7 @@ import { isIPv6 } from 'node:net';
 import { type Document, isScalar, parseDocument, stringify, visit } from 'yaml';
 import { formatPropertyString, parsePropertyString } from '../../../../base/propertyString.ts';
 import type { CloudInitPayload } from '../../../../contract/intent/guestPayload.ts';
-import { findExceededLimit, maxYamlItems } from '../../../../contract/schemas/yamlLimits.ts';
+import { findExceededLimit, maxYamlItems } from '../../../../contract/source/yamlLimits.ts';
 import { dropUnusedGateways } from './mergeDevice.ts';
 
 /** Converts cloud-init settings to Proxmox parameters, and inspects user data. */

@@ -12,10 +12,9 @@ import {
   type YAMLError,
 } from 'yaml';
 import { plainText } from '../../base/text.ts';
-import { findPasteArtifacts } from '../../contract/schemas/pastedText.ts';
-import { findExceededLimit, maxYamlItems } from '../../contract/schemas/yamlLimits.ts';
-import { intentEditorMessages } from './intentEditorMessages.ts';
-import type { IntentLanguage } from './intentFile.ts';
+import { findPasteArtifacts } from './pastedText.ts';
+import { sourceMessages as messages } from './sourceMessages.ts';
+import { findExceededLimit, maxYamlItems } from './yamlLimits.ts';
 
 /** Parses YAML or JSON text and maps between data paths and text ranges. */
 
@@ -72,17 +71,17 @@ const maxErrors = 1_000;
  * Parses YAML or JSON. JSON goes through the YAML parser plus a strict JSON check, so that both behave the same.
  * Merge keys (`<<`) are resolved, and parsing continues after an error where possible.
  */
-export function parseSource(text: string, language: IntentLanguage): SourceTree {
+export function parseSource(text: string, language: 'yaml' | 'json'): SourceTree {
   if (text.length > maxTextLength)
     return emptyTree({
-      message: intentEditorMessages.tooLong({ length: text.length, max: maxTextLength }),
+      message: messages.tooLong({ length: text.length, max: maxTextLength }),
       range: { start: 0, end: 0 },
     });
   const exceeded = findExceededLimit(text, limits);
   if (exceeded !== null) {
     const { limit, offset } = exceeded;
     return emptyTree({
-      message: intentEditorMessages[limitMessages[limit]]({ max: limits[limit] }),
+      message: messages[limitMessages[limit]]({ max: limits[limit] }),
       range: { start: offset, end: offset + 1 },
     });
   }
@@ -100,8 +99,8 @@ export function parseSource(text: string, language: IntentLanguage): SourceTree 
   } catch (error) {
     const message =
       error instanceof ReferenceError
-        ? intentEditorMessages.tooManyAliases({ max: maxAliases })
-        : firstLine(error instanceof Error ? error.message : intentEditorMessages.unparsable());
+        ? messages.tooManyAliases({ max: maxAliases })
+        : firstLine(error instanceof Error ? error.message : messages.unparsable());
     errors.push({ message, range: { start: 0, end: 1 } });
   }
   const root: unknown = document.contents;
@@ -135,20 +134,20 @@ function toSourceError({ code, message, pos: [start, end] }: YAMLError, text: st
   if (code === 'DUPLICATE_KEY') {
     const key = /^"[^"\n]*"|^[^\s:]+/.exec(text.slice(start, start + 200))?.[0] ?? '';
     return {
-      message: intentEditorMessages.duplicateKey({ key: plainText(key.replaceAll('"', ''), 60) }),
+      message: messages.duplicateKey({ key: plainText(key.replaceAll('"', ''), 60) }),
       range: { start, end: start + Math.max(1, key.length) },
     };
   }
   if (code === 'MULTIPLE_DOCS')
     return {
-      message: intentEditorMessages.multipleDocuments(),
+      message: messages.multipleDocuments(),
       range: { start, end: start + 3 },
     };
   const line = lineOf(text, start);
   const tab = /^[ ]*\t/.exec(text.slice(text.lastIndexOf('\n', start - 1) + 1, line.end));
   if (tab !== null)
     return {
-      message: intentEditorMessages.tabIndentation(),
+      message: messages.tabIndentation(),
       range: { start: line.start, end: Math.max(line.end, line.start + 1) },
     };
   return { message: firstLine(message), range: { start, end: Math.max(end, start + 1) } };
@@ -168,9 +167,7 @@ function findAliasError(document: Document): SourceError | null {
       const [start, end] = range ?? [0, 1];
       const name = plainText(source, 60);
       error = {
-        message: isCircular
-          ? intentEditorMessages.circularAlias({ name })
-          : intentEditorMessages.undefinedAnchor({ name }),
+        message: isCircular ? messages.circularAlias({ name }) : messages.undefinedAnchor({ name }),
         range: { start, end },
       };
       return visit.BREAK;
@@ -188,7 +185,7 @@ function jsonErrors(text: string): SourceError[] {
     const message = error instanceof Error ? error.message : '';
     const at = Number(/at position (\d+)/.exec(message)?.[1] ?? text.length);
     const start = Math.max(0, Math.min(at, text.length - 1));
-    return [{ message: intentEditorMessages.invalidJson(), range: { start, end: start + 1 } }];
+    return [{ message: messages.invalidJson(), range: { start, end: start + 1 } }];
   }
 }
 
