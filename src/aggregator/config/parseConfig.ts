@@ -1,9 +1,7 @@
-import { LineCounter, parseDocument } from 'yaml';
 import type { core } from 'zod';
 import { type AggregatorConfig, aggregatorConfigSchema } from '../../contract/config/aggregatorConfig.ts';
 import { configFileMessages } from '../../contract/config/configFileMessages.ts';
-import { findPasteArtifacts } from '../../contract/source/pastedText.ts';
-import { findExceededLimit, maxYamlItems } from '../../contract/source/yamlLimits.ts';
+import { findPasteErrors, parseSource, type SourceError } from '../../contract/source/sourceTree.ts';
 import { explainConfigIssue } from './configIssues.ts';
 
 /** Parses and validates the text of a configuration file. */
@@ -18,58 +16,28 @@ export class ConfigError extends Error {
   }
 }
 
-/** Hints by YAML error code. The parser's own messages are not used because they may quote a line with a secret. */
-const syntaxHints: Readonly<Record<string, () => string>> = {
-  TAB_AS_INDENT: configFileMessages.tabIndent,
-  DUPLICATE_KEY: configFileMessages.duplicateKey,
-  MISSING_CHAR: configFileMessages.missingCharacter,
-  BAD_INDENT: configFileMessages.badIndent,
-  BLOCK_AS_IMPLICIT_KEY: configFileMessages.badIndentOrUnquotedValue,
-  MULTILINE_IMPLICIT_KEY: configFileMessages.missingColon,
-};
+/** The later ones mostly follow from the first. */
+const maxSyntaxErrors = 20;
 
-const limits = { depth: 100, keys: Number.POSITIVE_INFINITY, items: maxYamlItems };
-
-/** Parses a configuration. JSON is a subset of YAML, so one parser handles both. */
+/** Parses a configuration. JSON is a subset of YAML, so both are read as YAML. */
 export function parseConfigText(text: string): AggregatorConfig {
-  const limit = findExceededLimit(text, limits)?.limit;
-  if (limit !== undefined)
-    throw new ConfigError([
-      configFileMessages[limit === 'depth' ? 'tooDeep' : 'tooManyItems']({ max: limits[limit] }),
-    ]);
+  const { value, errors } = parseSource(text, 'yaml');
   try {
-    return parseYaml(text);
+    const problems = errors.length > 0 ? withPositions(errors, text) : findInvalidCharacters(value, []);
+    if (problems.length > 0) throw new ConfigError(problems);
+    return parseConfig(withoutEmptySections(value));
   } catch (error) {
-    const artifacts = findPasteArtifacts(text).map(({ line, column, message }) =>
-      configFileMessages.pasteArtifact({ line, column, problem: message }),
-    );
-    const commentIndex = text.split('\n').findIndex((line) => /^\s*\/[/*] /.test(line));
-    if (commentIndex >= 0) artifacts.push(configFileMessages.slashComment({ line: commentIndex + 1 }));
-    // The errors that follow from such characters would be misleading.
-    throw artifacts.length > 0 ? new ConfigError(artifacts) : error;
+    const artifacts = findPasteErrors(text);
+    throw artifacts.length > 0 ? new ConfigError(withPositions(artifacts, text)) : error;
   }
 }
 
-function parseYaml(text: string): AggregatorConfig {
-  const lineCounter = new LineCounter();
-  // Pretty errors quote the line, which may contain a secret.
-  const document = parseDocument(text, { lineCounter, prettyErrors: false, uniqueKeys: true });
-  const problems = document.errors.map((error) => {
-    const { line, col } = lineCounter.linePos(error.pos[0]);
-    const problem = configFileMessages.syntaxError({ line, column: col, code: error.code });
-    const hint = syntaxHints[error.code]?.();
-    return hint === undefined ? problem : `${problem} ${hint}`;
+function withPositions(errors: readonly SourceError[], text: string): string[] {
+  return errors.slice(0, maxSyntaxErrors).map(({ message, range }) => {
+    const lines = text.slice(0, range.start).split('\n');
+    const column = (lines.at(-1)?.length ?? 0) + 1;
+    return configFileMessages.atPosition({ line: lines.length, column, problem: message });
   });
-  if (problems.length > 0) throw new ConfigError(problems);
-  let value: unknown;
-  try {
-    value = document.toJS({ maxAliasCount: 100 });
-  } catch {
-    throw new ConfigError([configFileMessages.unresolvedAliases()]);
-  }
-  const invalid = findInvalidCharacters(value, []);
-  if (invalid.length > 0) throw new ConfigError(invalid);
-  return parseConfig(withoutEmptySections(value));
 }
 
 /** Finds values with undecodable characters. Such characters are harmless in comments, but would corrupt a value. */

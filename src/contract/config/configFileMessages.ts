@@ -2,21 +2,9 @@ import { defineMessages } from '../../base/messageCatalog.ts';
 
 /** Problems in the aggregator's configuration file. */
 export const configFileMessages = defineMessages('configFile', {
-  syntaxError: 'Line {line}, column {column}: Invalid YAML or JSON ({code}).',
-  slashComment: 'Line {line}: A comment must start with #.',
-  tabIndent: 'Indent with spaces, not tabs.',
-  duplicateKey: 'This key appears twice.',
-  missingCharacter: 'A quote, bracket or comma is missing.',
-  badIndent: 'The indentation does not match the surrounding lines.',
-  badIndentOrUnquotedValue: 'Check the indentation, and put quotes around values that contain ": ".',
-  missingColon: 'A colon is missing, or the line is not indented with spaces.',
-  tooDeep: 'The file is nested more than {max} levels deep. Check its brackets and indentation.',
-  tooManyItems:
-    'The lists and maps of the file have more than {max} items in total. Check that it is the configuration file.',
-  unresolvedAliases: 'The YAML aliases in the file cannot be resolved.',
   notUtf8: '{path}: Contains a character that is not valid UTF-8. Save the file as UTF-8.',
   unknownKey: '{path}: Unknown key.',
-  pasteArtifact: 'Line {line}, column {column}: {problem}',
+  atPosition: 'Line {line}, column {column}: {problem}',
   missingValue: 'Missing value. Enter a value or remove the line.',
   required: 'This setting is required.',
   invalidValue: 'This value is not valid.',

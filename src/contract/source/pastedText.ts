@@ -7,9 +7,6 @@ export interface PasteArtifact {
   /** UTF-16 offsets. The end is exclusive. */
   readonly start: number;
   readonly end: number;
-  /** Counted from 1. */
-  readonly line: number;
-  readonly column: number;
   readonly message: string;
 }
 
@@ -17,8 +14,12 @@ const maxArtifacts = 10;
 
 const space = String.raw`[\u00a0\u2000-\u200a\u202f\u205f\u3000]`;
 
+type Pattern = readonly [RegExp, (found: string) => string];
+
+const slashComment: Pattern = [/\/[/*](?<=^[ \t]{0,200}..)(?= |$)/, () => messages.slashComment()];
+
 /** Each pattern matches only where the character has a role in the syntax. Inside a value, it may be intended. */
-const patterns: readonly (readonly [RegExp, (found: string) => string])[] = [
+const patterns: readonly Pattern[] = [
   [/^(?:```|~~~).*/, (found) => messages.codeFence({ fence: found.slice(0, 3) })],
   [
     new RegExp(`${space}(?:(?<=(?:^ {0,200}|[-:,[{] {0,200}).)|(?= {0,200}(?:$|:)))`),
@@ -35,6 +36,9 @@ const patterns: readonly (readonly [RegExp, (found: string) => string])[] = [
   [/[\u2013\u2014\u2022\u2212](?<=^ {0,200}.)/, (found) => messages.dash(codePointOf(found))],
 ];
 
+/** The header of a block of text, after which a line can start with anything. */
+const blockHeader = /[:-] +[|>][-+\d]*\s*$/;
+
 /**
  * Returns the first artifact of each line, up to a limit. Call it only for a document that is invalid, to explain
  * why, because a valid one may contain such characters on purpose.
@@ -42,14 +46,15 @@ const patterns: readonly (readonly [RegExp, (found: string) => string])[] = [
 export function findPasteArtifacts(text: string): PasteArtifact[] {
   const artifacts: PasteArtifact[] = [];
   let offset = 0;
-  for (const [index, line] of text.split('\n').entries()) {
+  let hasTextBlock = false;
+  for (const line of text.split('\n')) {
     const code = line.replace(/\r$/, '').replace(/(?:^| )#.*/, '');
-    for (const [pattern, describe] of patterns) {
+    hasTextBlock ||= blockHeader.test(code.slice(-40));
+    for (const [pattern, describe] of hasTextBlock ? patterns : [...patterns, slashComment]) {
       const match = pattern.exec(code);
       if (match === null) continue;
       const start = offset + match.index;
-      const position = { start, end: start + match[0].length, line: index + 1, column: match.index + 1 };
-      artifacts.push({ ...position, message: describe(match[0]) });
+      artifacts.push({ start, end: start + match[0].length, message: describe(match[0]) });
       break;
     }
     if (artifacts.length === maxArtifacts) break;

@@ -8,4 +8,5 @@ export const pastedTextMessages = defineMessages('pastedText', {
   zeroWidth: 'This is an invisible zero-width character ({codePoint}). Delete it.',
   curlyQuote: 'This is a typographic quote ({codePoint}). Replace it with a straight quote.',
   dash: 'This is a typographic dash or bullet ({codePoint}). Start list items with a hyphen.',
+  slashComment: 'This comment is not valid. In YAML, a comment starts with #. JSON has none.',
 });

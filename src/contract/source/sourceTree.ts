@@ -1,5 +1,6 @@
 import {
   type Document,
+  type ErrorCode,
   isMap,
   isNode,
   isPair,
@@ -10,13 +11,14 @@ import {
   parseDocument,
   visit,
   type YAMLError,
+  type YAMLMap,
 } from 'yaml';
 import { plainText } from '../../base/text.ts';
 import { findPasteArtifacts } from './pastedText.ts';
 import { sourceMessages as messages } from './sourceMessages.ts';
 import { findExceededLimit, maxYamlItems } from './yamlLimits.ts';
 
-/** Parses YAML or JSON text and maps between data paths and text ranges. */
+/** The one reader of documents, recovery plans and the configuration. It maps between data paths and text ranges. */
 
 /** A range of text in UTF-16 offsets. The end is exclusive. */
 export interface SourceRange {
@@ -61,8 +63,20 @@ export const maxTextLength = 2_000_000;
  */
 const maxAliases = 10_000;
 
-const limits = { depth: 100, keys: 1_000, items: maxYamlItems };
+const limits = { depth: 100, keys: 10_000, items: maxYamlItems };
 const limitMessages = { depth: 'tooDeep', keys: 'tooManyKeys', items: 'tooManyItems' } as const;
+
+/** The parser's own messages can quote a secret. */
+const syntaxMessages: Partial<Record<ErrorCode, () => string>> = {
+  BAD_DQ_ESCAPE: messages.badEscape,
+  BAD_INDENT: messages.badIndent,
+  BAD_SCALAR_START: messages.badStart,
+  BLOCK_AS_IMPLICIT_KEY: messages.badIndentOrUnquotedValue,
+  BLOCK_IN_FLOW: messages.missingCharacter,
+  MISSING_CHAR: messages.missingCharacter,
+  MULTILINE_IMPLICIT_KEY: messages.missingColon,
+  TAG_RESOLVE_FAILED: messages.badStart,
+};
 
 /** Describing an error searches its line, and one line can have thousands of them. */
 const maxErrors = 1_000;
@@ -85,11 +99,13 @@ export function parseSource(text: string, language: 'yaml' | 'json'): SourceTree
       range: { start: offset, end: offset + 1 },
     });
   }
-  const document = parseDocument(text, { uniqueKeys: true, merge: true, prettyErrors: false });
+  // The parser's own check for duplicates compares all pairs of keys.
+  const document = parseDocument(text, { uniqueKeys: false, merge: true, prettyErrors: false });
   // Treat warnings as errors: an unknown tag, for example, would change the meaning of a value.
   const errors = [...document.errors, ...document.warnings]
     .slice(0, maxErrors)
-    .map((error) => toSourceError(error, text));
+    .map((error) => toSourceError(error, text))
+    .concat(findDuplicateKeys(document));
   if (language === 'json' && errors.length === 0) errors.push(...jsonErrors(text));
   let value: unknown;
   try {
@@ -98,9 +114,7 @@ export function parseSource(text: string, language: 'yaml' | 'json'): SourceTree
     else errors.push(aliasError);
   } catch (error) {
     const message =
-      error instanceof ReferenceError
-        ? messages.tooManyAliases({ max: maxAliases })
-        : firstLine(error instanceof Error ? error.message : messages.unparsable());
+      error instanceof ReferenceError ? messages.tooManyAliases({ max: maxAliases }) : messages.unparsable();
     errors.push({ message, range: { start: 0, end: 1 } });
   }
   const root: unknown = document.contents;
@@ -129,15 +143,7 @@ function emptyTree(error: SourceError): SourceTree {
   };
 }
 
-/** Converts a parser error, and replaces the messages that are aimed at programmers. */
-function toSourceError({ code, message, pos: [start, end] }: YAMLError, text: string): SourceError {
-  if (code === 'DUPLICATE_KEY') {
-    const key = /^"[^"\n]*"|^[^\s:]+/.exec(text.slice(start, start + 200))?.[0] ?? '';
-    return {
-      message: messages.duplicateKey({ key: plainText(key.replaceAll('"', ''), 60) }),
-      range: { start, end: start + Math.max(1, key.length) },
-    };
-  }
+function toSourceError({ code, pos: [start, end] }: YAMLError, text: string): SourceError {
   if (code === 'MULTIPLE_DOCS')
     return {
       message: messages.multipleDocuments(),
@@ -150,7 +156,35 @@ function toSourceError({ code, message, pos: [start, end] }: YAMLError, text: st
       message: messages.tabIndentation(),
       range: { start: line.start, end: Math.max(line.end, line.start + 1) },
     };
-  return { message: firstLine(message), range: { start, end: Math.max(end, start + 1) } };
+  const message = (syntaxMessages[code] ?? messages.unexpectedText)();
+  return { message, range: { start, end: Math.max(end, start + 1) } };
+}
+
+function findDuplicateKeys(document: Document): SourceError[] {
+  const errors: SourceError[] = [];
+  visit(document, {
+    Map(_key, map) {
+      for (const pair of map.items) {
+        const key = keyOf(pair);
+        // A merge key is a symbol, and may be repeated.
+        if (key === null || !isScalar(pair.key) || typeof pair.key.value === 'symbol') continue;
+        if (pairsOf(map).get(key) === pair || errors.length === maxErrors) continue;
+        const [start = 0, end = 0] = pair.key.range ?? [];
+        const message = messages.duplicateKey({ key: plainText(key, 60) });
+        errors.push({ message, range: { start, end: Math.max(end, start + 1) } });
+      }
+    },
+  });
+  return errors;
+}
+
+const indexes = new WeakMap<YAMLMap, ReadonlyMap<string | null, Pair>>();
+
+/** Returns the first pair of each key. */
+function pairsOf(map: YAMLMap): ReadonlyMap<string | null, Pair> {
+  const index = indexes.get(map) ?? new Map(map.items.toReversed().map((pair) => [keyOf(pair), pair]));
+  indexes.set(map, index);
+  return index;
 }
 
 /** Finds the first alias that is undefined or circular. */
@@ -165,9 +199,8 @@ function findAliasError(document: Document): SourceError | null {
       const isCircular = ancestors.some((node) => isNode(node) && 'anchor' in node && node.anchor === source);
       if (anchors.has(source) && !isCircular) return undefined;
       const [start, end] = range ?? [0, 1];
-      const name = plainText(source, 60);
       error = {
-        message: isCircular ? messages.circularAlias({ name }) : messages.undefinedAnchor({ name }),
+        message: isCircular ? messages.circularAlias() : messages.undefinedAnchor(),
         range: { start, end },
       };
       return visit.BREAK;
@@ -195,9 +228,7 @@ function rangeOf(root: unknown, path: SourcePath, part: 'key' | 'value', text: s
   // Underlining the whole document would not help, so problems at the root use its first line.
   if (path.length === 0 || !isNode(node)) return lineOf(text, nearest.start);
   for (const [index, step] of path.entries()) {
-    const pair: Pair | null = isMap(node)
-      ? (node.items.find((item) => keyOf(item) === String(step)) ?? null)
-      : null;
+    const pair: Pair | null = isMap(node) ? (pairsOf(node).get(String(step)) ?? null) : null;
     const item: unknown = pair !== null ? pair.value : isSeq(node) ? node.items[Number(step)] : undefined;
     if (pair === null && item === undefined)
       return index === 0 ? lineOf(text, nearest.start) : firstLineRange(nearest, text);
@@ -259,11 +290,6 @@ function locationAt(node: Node, offset: number, path: SourcePath, text: string):
     return { path, part: 'collection', range };
   }
   return { path, part: 'value', range };
-}
-
-function firstLine(message: string): string {
-  const line = message.split('\n', 1)[0] ?? message;
-  return line.endsWith('.') ? line : `${line}.`;
 }
 
 /** Returns the data at a path; `undefined` if there is none. */

@@ -4,6 +4,7 @@ import { ConfigError, parseConfig, parseConfigText } from '../../../src/aggregat
 import { decodeConfig } from '../../../src/base/decodeConfig.ts';
 import { configFileMessages } from '../../../src/contract/config/configFileMessages.ts';
 import { configSchemaMessages } from '../../../src/contract/config/configSchemaMessages.ts';
+import { sourceMessages } from '../../../src/contract/source/sourceMessages.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
 
 const token = 'root@pam!console=11111111-2222-3333-4444-555555555555';
@@ -72,17 +73,16 @@ apiKeys:
   });
 
   it('explains syntax errors and missing values', () => {
-    const tab = configFileMessages.syntaxError({ line: 2, column: 1, code: 'TAB_AS_INDENT' });
-    const duplicate = configFileMessages.syntaxError({ line: 2, column: 1, code: 'DUPLICATE_KEY' });
+    const inSecondLine = (problem: string) => configFileMessages.atPosition({ line: 2, column: 1, problem });
     const cases: readonly (readonly [string, string])[] = [
-      ['clusters:\n\t- name: lab', `${tab} ${configFileMessages.tabIndent()}`],
+      ['clusters:\n\t- name: lab', inSecondLine(sourceMessages.tabIndentation())],
       ['clusters:\n  # - name: lab', configFileMessages.missingClusters()],
       ['', configFileMessages.missingClusters()],
       [
         'clusters:\n  - name: lab\n    endpoints:',
         `clusters[0].endpoints: ${configFileMessages.missingValue()}`,
       ],
-      ['clusters: []\nclusters: []', `${duplicate} ${configFileMessages.duplicateKey()}`],
+      ['clusters: []\nclusters: []', inSecondLine(sourceMessages.duplicateKey({ key: 'clusters' }))],
     ];
     for (const [text, message] of cases) assert.equal(problemsOf(() => parseConfigText(text))[0], message);
     const latin = Buffer.from('clusters: []\nstore: { sqlite: /srv/bücher.db }', 'latin1');
@@ -291,11 +291,15 @@ apiKeys:
       'a: hunter2\na: hunter2',
       '{"token": "hunter2" "x"}',
       '"hunter2" x',
+      'token: *hunter2',
+      'token: !hunter2 x',
+      'token: @hunter2',
+      'token: |hunter2',
     ]) {
       const problems = problemsOf(() => parseConfigText(text));
       assert.match(
         problems[0] ?? '',
-        messagePattern(configFileMessages.syntaxError, { line: /\d+/, column: /\d+/, code: /[A-Z_]+/ }),
+        messagePattern(configFileMessages.atPosition, { line: /\d+/, column: /\d+/ }),
       );
       assert.ok(!problems.join('\n').includes('hunter2'));
     }
@@ -303,12 +307,18 @@ apiKeys:
 
   it('rejects exponentially expanding aliases', () => {
     const lines = ['a: &a [x, x, x, x, x, x, x, x, x, x]'];
-    for (const [name, before] of ['ba', 'cb', 'dc', 'ed'].map((pair) => [...pair])) {
+    for (const [name, before] of ['ba', 'cb', 'dc', 'ed', 'fe'].map((pair) => [...pair])) {
       lines.push(`${name}: &${name} [${Array.from({ length: 10 }, () => `*${before}`).join(', ')}]`);
     }
     assert.deepEqual(
       problemsOf(() => parseConfigText(lines.join('\n'))),
-      [configFileMessages.unresolvedAliases()],
+      [
+        configFileMessages.atPosition({
+          line: 1,
+          column: 1,
+          problem: sourceMessages.tooManyAliases({ max: 10_000 }),
+        }),
+      ],
     );
   });
 });

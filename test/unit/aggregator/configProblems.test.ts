@@ -40,11 +40,12 @@ describe('the problems of a configuration file', () => {
     ['lab', 'l\u200bab', 2, 12, pastedTextMessages.zeroWidth({ codePoint: 'U+200B' })],
     ['lab', '\u201clab\u201d', 2, 11, pastedTextMessages.curlyQuote({ codePoint: 'U+201C' })],
     ['- name', '\u2013 name', 2, 3, pastedTextMessages.dash({ codePoint: 'U+2013' })],
+    ['clusters', '// lab\nclusters', 1, 1, pastedTextMessages.slashComment()],
     ['clusters', '```yaml\nclusters', 1, 1, pastedTextMessages.codeFence({ fence: '```' })],
   ] as const)
     it(`name only the pasted character in ${JSON.stringify(to)}`, () => {
       assert.deepEqual(problemsOf(valid.replace(from, to)), [
-        configFileMessages.pasteArtifact({ line, column, problem }),
+        configFileMessages.atPosition({ line, column, problem }),
       ]);
     });
 

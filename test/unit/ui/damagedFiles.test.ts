@@ -9,7 +9,7 @@ const pairs = (length: number) => Array.from({ length }, (_, index) => `k${index
 const indented = (length: number) =>
   Array.from({ length }, (_, index) => `${' '.repeat(index)}a:`).join('\n');
 const tooDeep = sourceMessages.tooDeep({ max: 100 });
-const tooManyKeys = sourceMessages.tooManyKeys({ max: 1_000 });
+const tooManyKeys = sourceMessages.tooManyKeys({ max: 10_000 });
 
 describe('a document or a recovery plan', () => {
   for (const [damage, text, message] of [
@@ -19,8 +19,9 @@ describe('a document or a recovery plan', () => {
       'source:\u00a0a\ntarget: b',
       pastedTextMessages.noBreakSpace({ codePoint: 'U+00A0' }),
     ],
+    ['a comment with slashes', '// plan\n{ "source": "a" }', pastedTextMessages.slashComment()],
     ['60,000 keys', pairs(60_000).join('\n'), tooManyKeys],
-    ['1,001 keys in braces', `{${pairs(1_001).join()}}`, tooManyKeys],
+    ['10,001 keys in braces', `{${pairs(10_001).join()}}`, tooManyKeys],
     ['nested brackets', '['.repeat(100_000), tooDeep],
     ['nested lists', '- '.repeat(100_000), tooDeep],
     ['101 levels of indentation', indented(101), tooDeep],
@@ -35,7 +36,7 @@ describe('a document or a recovery plan', () => {
     });
 
   it('may reach the limits, and have longer lists', () => {
-    for (const text of [`${pairs(1_000).join('\n')}\n# end\n`, indented(100), `[${pairs(2_000).join()}]`])
+    for (const text of [`${pairs(10_000).join('\n')}\n# end\n`, indented(100), `[${pairs(11_000).join()}]`])
       assert.deepEqual(parseSource(text, 'yaml').errors, []);
   });
 });

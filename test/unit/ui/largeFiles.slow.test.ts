@@ -24,7 +24,13 @@ describe('a file with very many items', () => {
   it('is refused as a configuration', () => {
     assert.throws(
       () => parseConfigText(`[${'1,'.repeat(max)}1]`),
-      new ConfigError([configFileMessages.tooManyItems({ max })]),
+      new ConfigError([
+        configFileMessages.atPosition({
+          line: 1,
+          column: 2 * max + 1,
+          problem: sourceMessages.tooManyItems({ max }),
+        }),
+      ]),
     );
   });
 

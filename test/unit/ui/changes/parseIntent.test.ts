@@ -171,9 +171,9 @@ ${Array.from({ length: 300 }, (_, index) => guest(300 + index)).join('')}`;
 
   it('explains invalid aliases, tags, duplicate keys and multiple documents', () => {
     const cases: readonly (readonly [from: string, to: string, expected: string])[] = [
-      ['node: pve2', 'node: *home', `*home → ${sourceMessages.undefinedAnchor({ name: 'home' })}`],
-      ['guests:', 'guests: &all\n  - *all', `*all → ${sourceMessages.circularAlias({ name: 'all' })}`],
-      ['name: web-4', 'name: !secret web-4', '!secret → Unresolved tag: !secret.'],
+      ['node: pve2', 'node: *home', `*home → ${sourceMessages.undefinedAnchor()}`],
+      ['guests:', 'guests: &all\n  - *all', `*all → ${sourceMessages.circularAlias()}`],
+      ['name: web-4', 'name: !secret web-4', `!secret → ${sourceMessages.badStart()}`],
       ['name: web-4', 'node: pve1', `node → ${sourceMessages.duplicateKey({ key: 'node' })}`],
       [
         'reason: decommissioned\n',
