@@ -4,7 +4,7 @@ import { runOperatorCommandLine } from '../../../src/cli/operator/operatorComman
 import { previewMessages } from '../../../src/ui/preview/previewMessages.ts';
 import { type FlowHarness, openFlows } from '../../support/flows/flowHarness.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { putGuest } from '../../support/putGuest.ts';
+import { putBackup, putGuest } from '../../support/putGuest.ts';
 import { runCommand } from '../../support/runCommand.ts';
 import { enableWrites, type IntentService, people, startIntentService } from '../intentHarness.ts';
 import { worldOf } from './proxmoxCallCases.ts';
@@ -71,6 +71,19 @@ describe('a risk that a client meets', () => {
       assert.deepEqual([code, statusOf(vmid)], [exitCodes.blocked, before]);
       const [advice] = /--accept-risk \w+/.exec(stdout + stderr) ?? assert.fail(stdout + stderr);
       assert.deepEqual([(await cli(`${line} ${advice}`)).code, statusOf(vmid)], [exitCodes.ok, status]);
+    });
+
+  for (const [line, status] of [
+    ['restore 610 --start --yes', 'stopped'],
+    ['restore 610 --start --yes --disconnect-network', 'running'],
+  ] as const)
+    it(`leaves the copy of "${line}" ${status} beside its original`, async () => {
+      const world = worldOf(service, 'lab');
+      const backup = putBackup(world, 610);
+      const before = new Set(world.guests.keys());
+      const { stdout, stderr } = await cli(`${line} --backup ${backup}`);
+      const copies = [...world.guests.keys()].filter((vmid) => !before.has(vmid));
+      assert.deepEqual(copies.map(statusOf), [status], stdout + stderr);
     });
 
   it('is not accepted by the option for the outage of a node, nor by a misspelled name', async () => {

@@ -46,6 +46,12 @@ apiKeys:
     label: console
 `;
 
+  it('ignores the removed switches of the safety checks, but no other unknown key', () => {
+    for (const removed of ['enforceNodeSafety: true', 'enforceNodeSafety: false', 'guards: { strict: true }'])
+      assert.deepEqual(parseConfigText(`${yaml}${removed}`), parseConfigText(yaml), removed);
+    assert.equal(problemsOf(() => parseConfigText(`${yaml}enforceSafety: true`)).length, 1);
+  });
+
   it('reads YAML and fills in defaults', () => {
     const config = parseConfigText(yaml);
     assert.equal(config.clusters[0]?.endpoints.length, 2);

@@ -229,10 +229,8 @@ describe('a guest that serves a storage', function () {
       const { id } = await site.request<{ id: number }>('POST', requestsPath, { cluster, ...target });
       const approve = (fields: object) =>
         answerOf(site.send('POST', `${requestsPath}/${id}/approve`, { ...target, ...fields }));
-      assert.deepEqual(
-        [(await approve({})).code, (await approve(acceptsFreeze)).code],
-        ['risk_not_accepted', null],
-      );
+      assert.equal((await approve({})).code, 'risk_not_accepted');
+      assert.equal((await approve(acceptsFreeze)).code, null);
     }));
 
   it('is down only while its users are, if a rolling update may stop them', () =>

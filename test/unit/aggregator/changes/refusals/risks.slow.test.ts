@@ -28,6 +28,7 @@ import {
   minuteMs,
   nodeOf,
   operate,
+  powerOff,
   wait,
 } from '../../../../support/alarmLifecycle/steps.ts';
 import { answerOf } from '../../../../support/refusals/attempts.ts';
@@ -157,6 +158,15 @@ describe('a risk', function () {
         assert.deepEqual([...new Set(risks?.map(({ kind }) => kind))], [row.risk]);
       }));
 
+  it('refuses the shutdown of a node that quorum needs, without any setting or option', () =>
+    withSite({}, async (site) => {
+      const { previews, executions } = byOperation('shut_down_node', { node: 'sim-n02' });
+      assert.equal((await previews.check?.(site))?.code, null);
+      await perform(site, [powerOff(2), wait(minuteMs)]);
+      assert.equal((await executions?.run?.(site))?.code, refused);
+      assert.equal(site.node(1).power, 'on');
+    }));
+
   it('lets a node reboot with a guest that could not start again, but is not meant to', () =>
     withSite({ stage: insertMissingImage }, async (site) => {
       site.guest(100).config.delete('onboot');
@@ -243,7 +253,7 @@ describe('a risk', function () {
           const options = {
             disk: 'scsi0',
             storage: 'local-zfs',
-            accept_risks: isAccepted ? ['unchecked'] : [],
+            ...(isAccepted && { accept_risks: ['unchecked'] }),
           };
           const { overall } = await runSteps(site, [{ verb: 'move_disk', vmid: 100, options }]);
           const isKept = site.actualState.volumes.find(node, source) !== undefined;
@@ -259,10 +269,8 @@ describe('a risk', function () {
         const { id } = await site.request<{ id: number }>('POST', requestsPath, { cluster, ...target });
         const approve = async (fields: object) =>
           (await answerOf(site.send('POST', `${requestsPath}/${id}/approve`, { ...target, ...fields }))).code;
-        assert.deepEqual(
-          [await approve({}), await approve({ accept_risks: ['unchecked'] })],
-          [refused, null],
-        );
+        assert.equal(await approve({}), refused);
+        assert.equal(await approve({ accept_risks: ['unchecked'] }), null);
       }));
   }
 });
