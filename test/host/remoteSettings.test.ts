@@ -6,6 +6,9 @@ import * as vscode from 'vscode';
 import { connectionSetupMessages } from '../../src/extension/connections/connectionSetupMessages.ts';
 import { destinationMessages } from '../../src/extension/connections/destinationMessages.ts';
 import type { TestApi } from '../../src/extension/extension.ts';
+import { notificationSettingKey } from '../../src/extension/notifications/notificationSettingKey.ts';
+import { notificationSettings } from '../../src/extension/notifications/notificationSettings.ts';
+import { getProtection } from '../../src/extension/settings/protectionSetting.ts';
 import { netboxCommandMessages } from '../../src/ui/flows/netbox/netboxCommandMessages.ts';
 import { type CountingServer, startCountingServer } from '../support/countingServer.ts';
 import { access, eventually, setConnections, withStubbedPrompt, withTypedInput } from './support/access.ts';
@@ -174,6 +177,36 @@ describe('remote settings that redirect a secret of an earlier version', () => {
     assert.equal((await credentials.read(after)).state, 'found');
     assert.equal((await credentials.read(before)).state, 'withheld');
     await secrets.delete('server');
+  });
+
+  /** Returns what is in effect with a value in the user's own settings, and another in the remote ones. */
+  async function readWith<T>(key: string, own: unknown, remote: unknown, read: () => T): Promise<T> {
+    const target = vscode.ConfigurationTarget.Global;
+    const before: unknown = Reflect.get(configuration().inspect(key) ?? {}, 'globalLocalValue');
+    await configuration().update(key, own, target);
+    try {
+      await setRemote(key, remote);
+      return read();
+    } finally {
+      await setRemote(key, undefined);
+      await configuration().update(key, before, target);
+    }
+  }
+
+  it('can raise a protection level, but not lower it', async () => {
+    const level = (own: string, remote: string) =>
+      readWith('protection', { 'bound.lab': own }, { 'bound.lab': remote }, () =>
+        getProtection('cluster:bound.lab'),
+      );
+    assert.equal(await level('open', 'protected'), 'protected');
+    assert.equal(await level('protected', 'open'), 'protected');
+  });
+
+  it('can turn a notification on, but not mute it', async () => {
+    const isEnabled = (own: boolean, remote: boolean) =>
+      readWith(notificationSettingKey('quorum'), own, remote, () => notificationSettings.isEnabled('quorum'));
+    assert.equal(await isEnabled(false, true), true);
+    assert.equal(await isEnabled(true, false), true);
   });
 
   it("get NetBox's token only after approval, while the cluster stays connected", async () => {
