@@ -10,7 +10,7 @@ import { permissions } from '../../../src/contract/intent/permissions.ts';
 import { enableWritesPhrase } from '../../../src/contract/intent/settings.ts';
 import { type Simulator, startSimulator } from '../../../src/simulator/simulator.ts';
 import { messagePattern } from '../../support/messagePattern.ts';
-import { aggregatorBundle } from '../../support/processes.ts';
+import { aggregatorBundle, waitUntil } from '../../support/processes.ts';
 import { TunnelProxy } from '../../support/tunnelProxy.ts';
 import { EventReader } from '../../unit/aggregator/serve/eventReader.ts';
 import { configFor, request, serviceKey, until } from '../harness.ts';
@@ -97,6 +97,18 @@ describe('command line of the aggregator', () => {
     for (const secret of [serviceKey, simulator.clusters[0]?.token.split('=')[1] ?? '']) {
       assert.ok(!stderr.includes(secret));
     }
+  });
+
+  it("reads the guests' settings without a client or a channel if it has a store", async () => {
+    const requests = simulator.requests.get('lab') ?? assert.fail();
+    requests.reset();
+    const config = configFor(simulator.clusters, { store: { sqlite: join(folder, 'unattended.db') } });
+    await start(['--config', configFile('unattended.json', config), '--port', '0']).firstLine;
+    await waitUntil(
+      "a read of a guest's settings",
+      () => Object.keys(requests.counts.byPath).some((path) => /(qemu|lxc)\/.*\/config$/.test(path)),
+      60_000,
+    );
   });
 
   it('accepts YAML with secrets from the environment', async () => {

@@ -77,11 +77,15 @@ describe('the status command', function () {
     const watch = service.opened.collector.watch({ guestConfigs: true });
     await service.request(serviceKey, 'GET', '/fleet/backups');
     assert.equal(await isLost(), false);
-    const { vmid } = service.unmanagedVms('zebra').find((guest) => guest.node !== node) ?? assert.fail();
+    const { node: host } =
+      service.unmanagedVms('zebra').find((guest) => guest.node !== node) ?? assert.fail();
     const state = service.simulator.world.cluster('zebra').world;
-    service.simulator.world.command('zebra', () =>
-      removeGuest(state, state.guests.get(vmid) ?? assert.fail()),
+    const lost = [...state.guests.values()].filter(
+      (guest) => state.store.guestNodes.get(guest.vmid) === host,
     );
+    service.simulator.world.command('zebra', () => {
+      for (const guest of lost) removeGuest(state, guest);
+    });
     await eventually(
       () => service.request(serviceKey, 'GET', '/fleet/alarms'),
       ({ text }) => text.includes('guestsLost'),

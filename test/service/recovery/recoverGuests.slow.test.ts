@@ -401,6 +401,16 @@ describe('recovering many guests', function () {
     assert.deepEqual(site.guests.map(({ vmid }) => vmid).sort(), [100, 101]);
   });
 
+  it('reads nothing without a client or a channel if it is not a server', async () => {
+    site = new Site({ nodes: 1, guests: 2, storage: 'local-zfs' });
+    site.config.notifications = undefined;
+    await site.start();
+    await site.clock.advance(180_000);
+    site.requests.length = 0;
+    await site.clock.advance(180_000);
+    assert.deepEqual(site.requests, []);
+  });
+
   it('saves the guests without a client if a channel is configured', async () => {
     site = new Site({ nodes: 1, guests: 2, storage: 'local-zfs' });
     await site.start();

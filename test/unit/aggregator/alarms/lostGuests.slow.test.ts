@@ -9,7 +9,7 @@ import { addGuest, removeGuest } from '../../../../src/simulator/world/guestLife
 import { addFiles } from '../../../../src/simulator/world/storageSpec.ts';
 import { guestLives } from '../../../support/alarmLifecycle/guestLives.ts';
 import { perform } from '../../../support/alarmLifecycle/scenario.ts';
-import { Site } from '../../../support/alarmLifecycle/site.ts';
+import { pollIntervalMs, Site } from '../../../support/alarmLifecycle/site.ts';
 import type { SiteOptions } from '../../../support/alarmLifecycle/siteOptions.ts';
 import {
   dayMs,
@@ -167,6 +167,17 @@ describe('lost guests', function () {
     await site.run(60_000);
     assert.equal(isProtected(), true);
   });
+
+  for (const isDeleted of [false, true])
+    it(`${isDeleted ? 'omit a guest that is deleted' : 'include a guest that vanishes'} four polls after its creation`, async () => {
+      await open();
+      await create(103, 'new');
+      await site.run(4 * pollIntervalMs);
+      if (isDeleted) await perform(site, destroy(103));
+      else reinstall(site.actualState);
+      await site.run(saveMs);
+      await expectLost(...(isDeleted ? [] : [100, 101, 102, 103]));
+    });
 
   it('include a single guest, while the others of its node remain', async () => {
     await open();
