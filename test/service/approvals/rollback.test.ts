@@ -84,7 +84,7 @@ describe('rolling back a snapshot with two people', () => {
     assert.equal(service.deleteRequestCount(), 0);
   });
 
-  it('is not listed for clients that know only deletions', async () => {
+  it('is listed without a filter, but not among the deletions', async () => {
     await send('mira', 'POST', '', newRequest);
     const listed = async (query: string) => {
       const { requests } = (await send('tom', 'GET', query)).body as unknown as {

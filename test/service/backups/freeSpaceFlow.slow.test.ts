@@ -116,10 +116,13 @@ describe('Free Space', () => {
     }
     assert.ok((await cli(people.mira, 'free-space local-zfs --node pve1')).includes(volume));
     await cli(people.mira, `delete-volumes local-zfs ${volume} --node pve1`);
+    const openRequests = async () => JSON.parse(await cli(people.tom, 'approvals --json')).requests.length;
+    assert.equal(await openRequests(), 1);
     await cli(people.tom, 'approve 1 --confirm local-zfs');
     assert.ok(exists());
     await cli(people.tom, 'execute 1 --confirm local-zfs');
     assert.ok(!exists());
+    assert.equal(await openRequests(), 0);
   });
 
   /** Leaves two backups of a guest that no task has created or deleted. */
