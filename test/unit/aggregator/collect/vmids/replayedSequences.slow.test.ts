@@ -46,6 +46,8 @@ describe('sequences of events under one VMID, with a whole aggregator', function
     for (const [names, count] of [
       [['reinstall', 'copyConfigBack'], 1],
       [['reinstall', 'cloneLookalike', 'reinstall', 'copyConfigBack'], 0],
+      // Both are clones of one template, so they also have the same creation time.
+      [['delete', 'cloneLookalike', 'reinstall', 'copyConfigBack'], 0],
       [['otherHostBacksUp', 'restoreNewest'], 1],
     ] as const)
       it(`counts ${count} backups by the uid after ${names} (${variant.kind})`, async () => {
