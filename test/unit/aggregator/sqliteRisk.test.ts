@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { sqliteRisk } from '../../../src/aggregator/store/sqliteRisk.ts';
+import { storeMessages } from '../../../src/aggregator/store/storeMessages.ts';
+import { Site } from '../../support/alarmLifecycle/site.ts';
 
 describe('the warning about SQLite', () => {
   it('is given only for the versions that lack the fix for concurrent checkpoints', () => {
@@ -10,4 +12,24 @@ describe('the warning about SQLite', () => {
       affected,
     );
   });
+
+  for (const [sqlite, isAffected] of [
+    ['3.50.4', true],
+    ['3.51.3', false],
+  ] as const)
+    it(`is ${isAffected ? '' : 'not '}logged at the start with version ${sqlite}`, async () => {
+      const actual = process.versions.sqlite;
+      const site = new Site({ nodes: 1, guests: 0 });
+      const warnings: string[] = [];
+      Object.assign(site.logger, { warn: (text: string) => warnings.push(text) });
+      Object.defineProperty(process.versions, 'sqlite', { value: sqlite });
+      try {
+        await site.start();
+      } finally {
+        Object.defineProperty(process.versions, 'sqlite', { value: actual });
+        await site.dispose();
+      }
+      const warning = storeMessages.sqliteCanCorrupt({ sqlite, node: process.versions.node });
+      assert.equal(warnings.includes(warning), isAffected);
+    });
 });
