@@ -249,6 +249,18 @@ describe('advisories', () => {
     assert.deepEqual(await occurrences(), [true]);
   });
 
+  for (const nodes of [1, 2])
+    it(`${nodes === 1 ? 'omit' : 'include'} the failure tolerance of a cluster with ${nodes === 1 ? 'one node' : 'two nodes'}`, async () => {
+      site = new Site({ release: '9.2', nodes, guests: 2, ha: 1, spec: { standalone: false } });
+      await perform(site, [restartAggregator, wait(2 * minuteMs), skipTime(20 * minuteMs), wait(minuteMs)]);
+      const kinds = await kindsOf('/fleet/alarms?advisories=true');
+      assert.equal(
+        kinds.some((kind) => /failureTolerance/i.test(kind)),
+        nodes === 2,
+        kinds.join(),
+      );
+    });
+
   it('are not sent for the failure tolerance that an offline node has taken', async () => {
     site = new Site({ release: '8.4' });
     site.config.notifications = { channels: [{ ...recordedChannel, advisories: true }] };
