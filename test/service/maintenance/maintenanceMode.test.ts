@@ -5,6 +5,7 @@ import type { AccessLevel } from '../../../src/contract/config/accessLevels.ts';
 import { maintenanceCommand } from '../../../src/contract/operate/maintenanceMode.ts';
 import { local, nfs } from '../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import type { ReleaseName } from '../../../src/simulator/world/release.ts';
+import { operationCommandMessages } from '../../../src/ui/flows/operations/operationCommandMessages.ts';
 import { openFlows } from '../../support/flows/flowHarness.ts';
 import { runCommand } from '../../support/runCommand.ts';
 import { eventually, until } from '../harness.ts';
@@ -90,6 +91,24 @@ describe('maintenance mode', () => {
       assert.deepEqual([haState(), guestsOnNode()], ['maintenance', [101]]);
       await flows.run('node.leaveMaintenance', 'node:main.lab/n2', 'start');
       assert.equal(haState(), 'online');
+    } finally {
+      flows.dispose();
+    }
+  });
+
+  it("is switched on the demo's prod cluster, and explained on its older one", async () => {
+    service = await startIntentService({ access: 'full', clusters: ['lab', 'prod'] });
+    await enableWrites(service, ['lab', 'prod']);
+    const flows = await openFlows(service, 'demo', 'mira', 'prod');
+    try {
+      await flows.run('node.enterMaintenance', 'node:main.prod/px-04', 'start');
+      assert.equal(worldOf(service, 'prod').store.managerStatus?.node_status['px-04'], 'maintenance');
+      await flows.run('node.enterMaintenance', 'node:main.lab/pve3');
+      assert.equal(
+        flows.shown.notifications.at(-1),
+        operationCommandMessages.noShellInDemo({ node: 'pve3' }),
+      );
+      assert.deepEqual(flows.shown.texts, []);
     } finally {
       flows.dispose();
     }

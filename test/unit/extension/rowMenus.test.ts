@@ -207,14 +207,15 @@ describe('a row menu omits operations that do not apply', () => {
     assert.deepEqual(['disarm', 'arm', 'createRule', 'createGroup'].map(ha), [true, false, true, false]);
   });
 
-  it('on simulated nodes, which have neither a web interface nor SSH', () => {
-    const external = ['proxbox.node.enterMaintenance', 'proxbox.row.openInProxmox'];
+  it('on simulated nodes, which have maintenance mode but no web interface', () => {
+    const maintenance = 'proxbox.node.enterMaintenance';
+    const commands = [maintenance, 'proxbox.row.openInProxmox'];
     const offeredFor = (kind: 'demo' | 'proxmox') => {
       const { model, clock } = openModel({ demo: buildFleet('prod') }, { kind });
       const row = createFleetTree(model, clock).row('node:demo.prod/pve1');
-      return menuCommands('view/item/context', treeContext(row)).filter((id) => external.includes(id));
+      return menuCommands('view/item/context', treeContext(row)).filter((id) => commands.includes(id));
     };
-    assert.deepEqual([offeredFor('proxmox'), offeredFor('demo')], [external, []]);
+    assert.deepEqual([offeredFor('proxmox'), offeredFor('demo')], [commands, [maintenance]]);
   });
 
   it('on pages too', () => {

@@ -15,6 +15,7 @@ import { accepting, risksIn } from '../../../contract/operate/risks.ts';
 import { nameText } from '../../../domain/text/labels.ts';
 import { withPreview } from '../../changes/applyConfirmation.ts';
 import { formatIntentError } from '../../changes/intentErrors.ts';
+import { isDemoConnection } from '../../demo/demoTour.ts';
 import { UserFacingError } from '../../host/userFacingError.ts';
 import {
   cutOffUsers,
@@ -366,7 +367,10 @@ export async function setNodeMaintenance(
     operationCommandMessages.checkingNode({ node: nameText(node.name) }),
     () => active.intent.checkSteps(cluster, [{ operation, node: node.name, options: {} }]).catch(() => []),
   );
-  if (check === undefined || needsShellReasons.has(check.reason))
+  const isDemo = isDemoConnection(model, entry.connection);
+  if (isDemo && check?.reason === reasonCodes.unsupported)
+    void context.host.notify('info', operationCommandMessages.noShellInDemo({ node: nameText(node.name) }));
+  else if (!isDemo && (check === undefined || needsShellReasons.has(check.reason)))
     await openMaintenanceTerminal(context, entry.id, node.name, action);
   else await runNodeOperation(context, operation, id, undefined);
 }

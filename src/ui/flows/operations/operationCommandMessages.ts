@@ -56,6 +56,8 @@ export const operationCommandMessages = defineMessages('operationCommand', {
   openMaintenanceTerminal: 'Open Maintenance Terminal',
   enterMaintenanceButton: 'Enter Maintenance Mode…',
   leaveMaintenanceButton: 'Leave Maintenance Mode…',
+  noShellInDemo:
+    'Maintenance mode of {node} needs an SSH login, which the demo does not have. Choose a node of prod, whose version has an API for it.',
   maintenanceTerminalName: '{node}: maintenance',
   unlockTerminalName: '{node}: unlock {vmid}',
   invalidTerminalTarget:

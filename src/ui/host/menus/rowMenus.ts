@@ -148,15 +148,11 @@ export const submenus: Readonly<
     items: [
       item('node.drain', '2_guests@1', onlineNode, writes),
       item('node.returnGuests', '2_guests@2', onlineNode, writes),
-      item(
-        'node.enterMaintenance',
-        '3_mode@1',
-        real(rows('node', without('lost|maintenance'), 'reboot_node')),
-      ),
+      item('node.enterMaintenance', '3_mode@1', rows('node', without('lost|maintenance'), 'reboot_node')),
       item(
         'node.leaveMaintenance',
         '3_mode@2',
-        real(rows('node', without('lost') + having('maintenance'), 'reboot_node')),
+        rows('node', without('lost') + having('maintenance'), 'reboot_node'),
       ),
     ],
   },
