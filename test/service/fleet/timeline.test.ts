@@ -67,7 +67,10 @@ describe('GET /fleet/events', () => {
 
   it('records a node failure, its fencing and the recovery of its resources', async () => {
     await start(true, 15);
-    const { guests } = parseResponse(fleetSnapshotSchema, (await service.request('/fleet')).body);
+    const { guests } = await eventually(
+      async () => parseResponse(fleetSnapshotSchema, (await service.request('/fleet')).body),
+      (fleet) => fleet.guests.length > 0,
+    );
     const onNode = guests
       .filter(({ node, status }) => node === 'px-05' && status === 'running')
       .map(({ vmid }) => vmid)
