@@ -125,6 +125,7 @@ export class IntentService {
       approvals: this.approvals,
       runs: this.runs,
       executeOperation: (...args) => this.operate.executeItem(...args),
+      previewSources: (cluster) => this.previewSources(cluster),
     });
     this.operate = new OperationService({
       ...shared,

@@ -2,10 +2,12 @@ import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
+import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
 import { parseNics } from '../../../../pve/guestConfig.ts';
 import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';
 import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { type CheckResult, note, warning } from '../findings/checkResult.ts';
+import { findCollision } from './addressCollisions.ts';
 import { consequenceMessages as messages } from './consequenceMessages.ts';
 import { type GuestTransition, readUnchanged } from './guestTransitions.ts';
 import { type ClusterEffect, type GuestValues, type PreviewSources, toConsequence } from './proposal.ts';
@@ -26,6 +28,7 @@ interface Address {
 /** Compares each new address with those of existing guests, of earlier changes, and of a clone's source. */
 export async function compareAddresses(
   transitions: readonly GuestTransition[],
+  steps: readonly OperationStep[],
   probe: ClusterProbe,
   sources: PreviewSources,
 ): Promise<ClusterEffect[]> {
@@ -53,30 +56,35 @@ export async function compareAddresses(
   const powerChanges = new Map(transitions.map(({ vmid, powerChange }) => [vmid, powerChange]));
   const keepsRunning = ({ vmid, status }: GuestFacts): boolean =>
     status !== 'stopped' && powerChanges.get(vmid) !== 'stop';
-  const conflicts = claims.flatMap((claim) => {
+  const byVmid = new Map(transitions.map((guest) => [guest.vmid, guest]));
+  const compare = async (claim: (typeof claims)[number]): Promise<ClusterEffect | []> => {
     const { value, isMac, isNew, guest } = claim;
     const address = isMac ? value.toUpperCase() : value;
     const code = isMac ? 'mac_in_use' : 'address_in_use';
     const field = isMac ? 'nics' : addressField(guest);
     const report = (finding: CheckResult) => toConsequence('address', guest.vmid, finding);
-    const owner = owners
-      .get(value)
-      ?.find((other) => other.guest.vmid !== guest.vmid && (isNew || keepsRunning(other.guest)));
-    if (owner !== undefined)
-      return report(
-        warning(code, messages.addressInUse.finding({ guest: guestLabel(owner.guest), address }), field),
-      );
+    const others = (owners.get(value) ?? []).flatMap((other) =>
+      other.guest.vmid !== guest.vmid && (isNew || keepsRunning(other.guest)) ? other.guest : [],
+    );
+    const owner = others.find(keepsRunning) ?? others[0];
     const first = claimsByValue.get(value)?.[0] ?? claim;
-    if (first !== claim)
-      return report(
-        warning(code, messages.addressRepeated.finding({ guest: guestLabel(first.guest), address }), field),
-      );
+    const earlier = first === claim ? undefined : first.guest;
+    const rival = owner ?? earlier;
+    if (rival !== undefined) {
+      // The check of a start reports its own risk.
+      const other = isNew && !isMac && (byVmid.get(rival.vmid) ?? (await readUnchanged(owner, probe, true)));
+      const risk = other && (await findCollision(value, [guest, other], steps, probe));
+      const format = owner === undefined ? messages.addressRepeated : messages.addressInUse;
+      return report(warning(code, risk || format.finding({ guest: guestLabel(rival), address }), field));
+    }
     if (isNew && !seesAllGuests)
       return report(note('addresses_unchecked', messages.addressesHidden.finding({ address }), field));
     return count === 0
       ? []
       : report(note('addresses_unchecked', messages.addressesUnchecked.finding({ address, count }), field));
-  });
+  };
+  const conflicts: ClusterEffect[] = [];
+  for (const claim of claims) conflicts.push(...[await compare(claim)].flat());
   return [...inherited, ...conflicts];
 }
 

@@ -36,7 +36,7 @@ export async function previewConsequences(request: Proposal, context: PreviewCon
     const [ha, rules, addresses] = await Promise.all([
       previewHa(proposal, requested, context),
       compareHaRules(proposal.steps, probe),
-      compareAddresses(requested, probe, sources),
+      compareAddresses(requested, proposal.steps, probe, sources),
     ]);
     const consequences = [
       ...(await compareBackups(ha.transitions, probe, nowMs)),

@@ -1,4 +1,3 @@
-import { readSettingAddressRisks } from '../guards/duplicates/addressRisks.ts';
 import { parseDisk } from '../../../../base/guestDisk.ts';
 import { guestLabel } from '../../../../contract/guestName.ts';
 import type { ParsedDiff } from '../../../../contract/intent/diff.ts';
@@ -167,8 +166,6 @@ export async function prepareUpdate(
   const mayBeRunning = async () => (await probe.guestStatus(node, kind, guest.vmid)).status !== 'stopped';
   const guarded = await effectsOfSettings(state.next, config, mayBeRunning);
   findings.push(...effects, ...(await effectFindings(guarded, guest, probe)));
-  const conflicts = await readSettingAddressRisks(probe, { kind, vmid: guest.vmid, node }, state.next, config);
-  findings.push(...conflicts.map((conflict) => warning('address_conflict', conflict, 'nics')));
   const ha = haConsequencesOfUpdate(kind, payload.vmid, facts.ha);
   if (ha === null && !probe.api.onlyMyGuests)
     findings.push(warning('ha_unknown', planFindingMessages.haMembershipUnknown.finding()));

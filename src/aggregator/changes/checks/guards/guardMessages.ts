@@ -35,7 +35,7 @@ export const guardMessages = defineFindings('guard', {
     outage(
       'Address conflict',
       '{guest} already uses {address}',
-      '{guest} is running with the address {address} on {bridge}, so both guests would lose connections. Change one of the addresses, or stop that guest first.',
+      '{guest} would also run with the address {address} on {bridge}, so both guests would lose connections. Change one of the addresses, or stop that guest first.',
     ),
   ),
   otherCluster: 'another cluster',

@@ -1,9 +1,14 @@
 import { groupBy } from '../../../../base/groupBy.ts';
 import { changesHaConfig } from '../../../../contract/operate/consequences.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
+import { orNull } from '../../../../http/orNull.ts';
+import { compareAddresses } from '../../checks/consequences/compareAddresses.ts';
+import { readTransitions } from '../../checks/consequences/guestTransitions.ts';
 import { previewConsequences } from '../../checks/consequences/previewConsequences.ts';
 import type { PreviewContext, ProposedGuest } from '../../checks/consequences/proposal.ts';
 import { mostSevere } from '../../checks/feasibility/findings.ts';
-import type { CheckedEntry } from '../../checks/findings/checkResult.ts';
+import { type CheckedEntry, findingsIn } from '../../checks/findings/checkResult.ts';
+import { addressesIn } from '../../checks/guards/duplicates/addressRisks.ts';
 import type { PreparedChange } from '../../checks/settings/preparedChange.ts';
 import type { DocumentOperations } from './documentOperations.ts';
 
@@ -19,7 +24,7 @@ export async function withConsequences(
   prepared: readonly PreparedChange[],
   context: PreviewContext,
 ): Promise<readonly CheckedEntry[]> {
-  const changing = verdicts.filter(({ verdict, no_change }) => verdict !== 'blocked' && !no_change);
+  const changing = verdicts.filter(isChanging);
   const guests = changing.flatMap((verdict) => toProposedGuests(verdict, prepared[verdict.index]));
   const deletedVmids = changing.flatMap(({ op, vmid }) => (op === 'delete' ? (vmid ?? []) : []));
   const keeping = changing.filter(({ index }) => prepared[index]?.keepsReplicas);
@@ -44,6 +49,25 @@ export async function withConsequences(
       ha: effects.get(verdict) ?? (haVmids.has(verdict.vmid) ? [] : verdict.ha),
     };
   });
+}
+
+/** Returns the consequences that are risks, which an apply checks without the whole preview. A failed read finds none. */
+export async function findConsequenceRisks(
+  { verdicts, steps }: DocumentOperations,
+  prepared: readonly PreparedChange[],
+  { probe, sources, nowMs }: PreviewContext,
+): Promise<Finding[]> {
+  const guests = verdicts
+    .filter(isChanging)
+    .flatMap((verdict) => toProposedGuests(verdict, prepared[verdict.index]));
+  if (guests.every(({ kind, config }) => addressesIn(kind, config ?? {}).length === 0)) return [];
+  const transitions = await orNull(readTransitions({ guests, steps }, probe, nowMs));
+  const effects = await orNull(compareAddresses([...(transitions?.values() ?? [])], steps, probe, sources));
+  return findingsIn(effects ?? []).filter(({ risk }) => risk !== undefined);
+}
+
+function isChanging({ verdict, no_change: isUnchanged }: CheckedEntry): boolean {
+  return verdict !== 'blocked' && !isUnchanged;
 }
 
 function toProposedGuests(

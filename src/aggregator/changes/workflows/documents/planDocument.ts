@@ -1,9 +1,11 @@
 import type { IntentDiff } from '../../../../contract/intent/diff.ts';
+import type { Finding } from '../../../../contract/operate/finding.ts';
 import type { OperationStep } from '../../../../contract/operate/operationRoutes.ts';
+import type { PreviewSources } from '../../checks/consequences/proposal.ts';
 import { diffsHash, planHash } from '../../checks/documentEntries/planHash.ts';
 import type { Plan, PlanContext } from '../guestPlans/makePlan.ts';
 import { makePlan } from '../guestPlans/makePlan.ts';
-import { withConsequences } from './documentConsequences.ts';
+import { findConsequenceRisks, withConsequences } from './documentConsequences.ts';
 import type { DocumentOperations } from './documentOperations.ts';
 import { addOperations, guestDiffsOf } from './documentOperations.ts';
 import { DocumentProbe } from './documentProbe.ts';
@@ -16,6 +18,8 @@ import { resolveNames, withWrittenFields } from './resolveNames.ts';
 export interface DocumentPlan extends Plan, DocumentOperations, Pick<ResolvedNames, 'allocated'> {
   /** The operations that precede the changes to the guests. */
   readonly preparations: readonly OperationStep[];
+  /** Reads the risks that only the entries together have. A plan with a preview already has them in its verdicts. */
+  findJointRisks(sources: PreviewSources): Promise<Finding[]>;
 }
 
 /** Plans a document. Without HA settings and pools, the hashes are those of {@link makePlan}. */
@@ -50,7 +54,9 @@ export async function planDocument(
     ...(await withNewGuestAdvice(withWrittenFields(previewed, names), names, prepared, probe)),
     ...lastVerdicts,
   ];
-  const result = { ...plan, verdicts, steps, preparations, allocated };
+  const findJointRisks: DocumentPlan['findJointRisks'] = (given) =>
+    findConsequenceRisks(operations, prepared, { probe, sources: given, nowMs });
+  const result = { ...plan, verdicts, steps, preparations, allocated, findJointRisks };
   if (operations.verdicts === guestVerdicts && requested.every((diff, index) => diff === diffs[index]))
     return result;
   const digest = diffsHash(context.cluster.key, requested);

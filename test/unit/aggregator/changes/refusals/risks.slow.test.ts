@@ -18,6 +18,7 @@ import {
   nfs,
 } from '../../../../../src/simulator/world/defaultWorld/commonSpecs.ts';
 import { requestsPath } from '../../../../support/alarmLifecycle/freeSpace.ts';
+import { guestLives } from '../../../../support/alarmLifecycle/guestLives.ts';
 import { operate as runSteps } from '../../../../support/alarmLifecycle/operate.ts';
 import { perform, type Step } from '../../../../support/alarmLifecycle/scenario.ts';
 import { addDirectory, setMounted } from '../../../../support/alarmLifecycle/scenarios/storageScenarios.ts';
@@ -191,7 +192,11 @@ describe('a risk', function () {
     withSite({ stage: [giveAddress(104, address), wait(2 * minuteMs)] }, async (site) => {
       const apply = (ip: string, risks: RiskKind[] = []) => {
         const payload = { vmid: 103, node: nodeOf(site, 103), nics: [{ key: 'net0', ip }] };
-        const body = { run_uuid: randomUUID(), diffs: [{ op: 'update', kind: 'lxc', payload }], accept_risks: risks };
+        const body = {
+          run_uuid: randomUUID(),
+          diffs: [{ op: 'update', kind: 'lxc', payload }],
+          accept_risks: risks,
+        };
         return site.send('POST', `/intent/apply?cluster=${cluster}`, body);
       };
       const hasAddress = (ip: string) => site.guest(103).config.get('net0')?.includes(ip);
@@ -202,6 +207,53 @@ describe('a risk', function () {
       await apply(address, ['address_conflict']);
       assert.equal(hasAddress(address), true);
     }));
+
+  const free = '192.0.2.77/24';
+  const withIp = (ip: string) => ({ nics: [{ key: 'net0', ip }] });
+  const copy = { op: 'create', vmid: 300, name: 'copy', template_vmid: 202 };
+  for (const [title, entries, isRefused] of [
+    [
+      'gives two running containers one address',
+      [
+        { vmid: 200, ...withIp(free) },
+        { vmid: 201, ...withIp(free) },
+      ],
+      true,
+    ],
+    [
+      'hands an address over',
+      [
+        { vmid: 200, ...withIp(free) },
+        { vmid: 201, ...withIp(address) },
+      ],
+      false,
+    ],
+    [
+      'uses an address on another VLAN',
+      [{ vmid: 201, nics: [{ key: 'net0', ip: address, tag: 20 }] }],
+      false,
+    ],
+    ['starts a clone with a used address', [{ ...copy, ...withIp(address), start: true }], true],
+    ['lets such a clone start at boot', [{ ...copy, ...withIp(address), onboot: true }], true],
+    ['leaves such a clone off', [{ ...copy, ...withIp(address) }], false],
+  ] as const)
+    it(`${isRefused ? 'refuses' : 'applies'} a document that ${title}`, () =>
+      withSite({}, async (site) => {
+        for (const vmid of [200, 201, 202]) {
+          const net0 = `name=eth0,bridge=vmbr0,ip=${vmid === 200 ? address : 'dhcp'}`;
+          await guestLives(site).create('lxc', vmid, `ct-${vmid}`, { net0 });
+          await perform(site, [operate(vmid, vmid === 202 ? 'template' : 'status/start'), wait(minuteMs)]);
+        }
+        const diffs = entries.map((entry) => {
+          const { op = 'update', ...payload } = { node, ...entry } as Record<string, unknown>;
+          return { op, kind: 'lxc', payload };
+        });
+        const { body } = await site.send('POST', `/intent/apply?cluster=${cluster}`, {
+          run_uuid: randomUUID(),
+          diffs,
+        });
+        assert.match(body, isRefused ? new RegExp(refused) : /"overall":"succeeded"/);
+      }));
 
   for (const [title, fields, onboot] of [
     ["keeps its template's address", {}, '0'],

@@ -1,4 +1,3 @@
-import { type RawRow } from '../../../../../pve/values.ts';
 import { isNicKey } from '../../../../../base/deviceKeys.ts';
 import { forEachBounded } from '../../../../../base/forEachBounded.ts';
 import { guestLabel } from '../../../../../contract/guestName.ts';
@@ -6,6 +5,7 @@ import type { Effect } from '../../../../../contract/operate/effects.ts';
 import type { ExplainedFinding } from '../../../../../contract/operate/findingCatalog.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import type { GuestAddress } from '../../../../../pve/api/paths.ts';
+import type { RawRow } from '../../../../../pve/values.ts';
 import {
   isLocalBridge,
   type NetworkAddress,
@@ -39,20 +39,26 @@ export async function readAddressRisks(
   return findConflicts(probe, guest, own);
 }
 
-/**
- * Like {@link readAddressRisks}, for the addresses that new settings give to a running guest at once. A VM takes a new
- * address only when it boots, so only its reconnected devices count.
- */
+/** Like {@link readAddressRisks}, for the addresses that new settings give to a running guest at once. */
 export async function readSettingAddressRisks(
   probe: ClusterProbe,
   guest: GuestAddress,
   before: RawRow,
   after: RawRow,
 ): Promise<ExplainedFinding[]> {
-  const used = addressesIn(guest.kind, before).map(({ key }) => key);
-  const devices = Object.fromEntries(Object.entries(after).filter(([key]) => isNicKey(key)));
-  const added = addressesIn(guest.kind, { ...before, ...devices }).filter(({ key }) => !used.includes(key));
+  const added = addressesTakenAtOnce(guest.kind, before, after);
   return added.length > 0 && (await isRunning(probe, guest)) ? findConflicts(probe, guest, added) : [];
+}
+
+/** Returns the addresses that a running guest gains. A VM takes a new one only when it boots, so only its reconnected devices count. */
+export function addressesTakenAtOnce(
+  kind: GuestAddress['kind'],
+  before: RawRow,
+  after: RawRow,
+): NetworkAddress[] {
+  const used = addressesIn(kind, before).map(({ key }) => key);
+  const devices = Object.fromEntries(Object.entries(after).filter(([key]) => isNicKey(key)));
+  return addressesIn(kind, { ...before, ...devices }).filter(({ key }) => !used.includes(key));
 }
 
 /** Whether a copy with the settings `after` still has a static address of its source. */
@@ -61,8 +67,8 @@ export function keepsAddress(kind: GuestAddress['kind'], source: RawRow, after: 
   return addressesIn(kind, after).some(({ key }) => used.includes(key));
 }
 
-/** Settings that were not read from Proxmox lack the digest that marks a complete configuration. */
-function addressesIn(kind: GuestAddress['kind'], settings: RawRow): NetworkAddress[] {
+/** Returns the static addresses in settings, which may lack the digest that marks a complete configuration. */
+export function addressesIn(kind: GuestAddress['kind'], settings: RawRow): NetworkAddress[] {
   return networkAddressesOf(kind, { digest: '', ...settings });
 }
 

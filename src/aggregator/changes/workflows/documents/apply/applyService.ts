@@ -12,6 +12,7 @@ import type { AuditJournal } from '../../../../store/audit/auditJournal.ts';
 import type { IntentPlanRow } from '../../../../store/database/schema.ts';
 import type { IntentStore } from '../../../../store/repositories/intentStore.ts';
 import type { RunWithItems } from '../../../../store/repositories/runRepository.ts';
+import type { PreviewSources } from '../../../checks/consequences/proposal.ts';
 import { diffsHash } from '../../../checks/documentEntries/planHash.ts';
 import { resolveEntry } from '../../../checks/documentEntries/resolveEntry.ts';
 import { setupMessages } from '../../../checks/documentEntries/setupMessages.ts';
@@ -49,6 +50,7 @@ export interface ApplyServiceOptions {
   readonly runs: RunEngine;
   readonly taskRunner: TaskRunner;
   readonly executeOperation: OperationService['executeItem'];
+  readonly previewSources: (cluster: string) => PreviewSources;
 }
 
 export interface ApplyCommand {
@@ -108,7 +110,10 @@ export class ApplyService {
     requireSecrets(plan);
     const { acceptedRisks = [] } = command;
     requireAcceptedRisks(
-      appliedFindings(plan.verdicts),
+      [
+        ...appliedFindings(plan.verdicts),
+        ...(await plan.findJointRisks(this.#options.previewSources(cluster.key))),
+      ],
       acceptedRisks,
       changeServiceMessages.nothingChanged(),
     );

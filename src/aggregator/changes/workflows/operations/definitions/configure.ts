@@ -4,7 +4,9 @@ import { HttpFailure } from '../../../../../http/httpFailure.ts';
 import { createBudgets } from '../../../checks/documentEntries/budgets.ts';
 import { isInLine } from '../../../checks/documentEntries/resolveEntry.ts';
 import { findingsIn } from '../../../checks/findings/checkResult.ts';
+import { readSettingAddressRisks } from '../../../checks/guards/duplicates/addressRisks.ts';
 import { deviceFindings } from '../../../checks/settings/deviceRules.ts';
+import { guestChanges } from '../../../checks/settings/guestChanges.ts';
 import { blockedChange, type PreparedChange } from '../../../checks/settings/preparedChange.ts';
 import { ClusterProbe } from '../../../facts/cluster/clusterProbe.ts';
 import { readGuestState } from '../../../facts/cluster/guestState.ts';
@@ -36,6 +38,11 @@ export const configure: Operation<GuestSubject, ConfigureOptions> = {
     if (options === undefined) return [];
     const { findings } = await prepare(guest, options, api);
     return findingsIn(findings.filter(({ verdict }) => verdict === 'warning'));
+  },
+
+  async risks(guest, options, probe) {
+    const { next } = await probe.guestState(guest.node, guest.kind, guest.vmid);
+    return readSettingAddressRisks(probe, guest, next, guestChanges(toUpdate(guest, options), next).config);
   },
 
   async call(guest, options, { api }) {
