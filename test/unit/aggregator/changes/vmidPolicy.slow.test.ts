@@ -175,6 +175,21 @@ describe('a datacenter with the option next-id', function () {
     assert.equal((await planCreation({ min_vmid: 4_000 })).vmid, 4_001);
   });
 
+  it("does not suggest a VMID that has another installation's disk for a restore", async () => {
+    await watch(unique);
+    const backup = await guestLives(site).backUp(101);
+    const suggest = async () =>
+      (await site.request<RestorePreview>('POST', '/operate/restore-preview', { cluster: 'sim', backup }))
+        .vmid;
+    assert.equal(await suggest(), 104);
+    await guestLives(site).create('qemu', 104, 'foreign');
+    site.actualState.guests.delete(104);
+    site.actualState.store.guestNodes.delete(104);
+    site.actualState.formerVmids.delete(104);
+    await site.run(minuteMs);
+    assert.equal(await suggest(), 105);
+  });
+
   it('names the range as the obstacle of a restore once Proxmox finds no VMID in it', async () => {
     await watch({ ...unique, lower: 100, upper: 104 });
     const backup = await guestLives(site).backUp(101);

@@ -118,8 +118,9 @@ export async function previewRestore(
   for (const other of location === undefined ? [] : await readLocationBackups(api, location))
     backedUp.set(other.vmid, backupStorage);
   const lostVmids = (await api.readLostVmids?.()) ?? [];
-  const vmid =
-    request.vmid ?? (await suggestVmid(probe, listEntry.vmid, new Set([...backedUp.keys(), ...lostVmids])));
+  const leftovers = (await probe.orphanedVolumes(node)).byVmid;
+  const unsuitable = new Set([...backedUp.keys(), ...lostVmids, ...leftovers.keys()]);
+  const vmid = request.vmid ?? (await suggestVmid(probe, listEntry.vmid, unsuitable));
   const storage = request.storage ?? suggestStorage(backup, measuredFacts, { vmid, node });
   const findings = await newGuestFindings({ backup, target: { vmid, node, storage }, probe, users }, request);
   findings.push(
