@@ -323,12 +323,12 @@ export const guestRecoveryMessages = defineFindings('guestRecovery', {
   jobMerged: informs(
     'Backup job',
     '{job} is not put back',
-    'The former job {job} is not put back, because another one will back up this guest to {storage}.',
+    'The former job {job} is not put back, because another one will back up this guest to {storage}, with its own schedule and retention.',
   ),
   jobLeft: informs(
     'Backup job',
     'No longer in {job}',
-    'The job {job} will no longer include this guest. Add the guest to it afterward, or put back the former jobs.',
+    'The job {job} will no longer include this guest. Change its list of guests afterward.',
   ),
   jobExists: informs(
     'Backup job',
