@@ -30,6 +30,7 @@ export const nodeImpactMessages = defineMessages('nodeImpact', {
     'The guest list could not be loaded after the drain, so other guests may still be running on the node.',
 
   leavesMaintenance: 'Maintenance mode will be disabled, so HA will move its guests back.',
+  cannotReturn: '{guest} cannot return yet. {reason}',
   willMigrateBack: '{count} {count:guest|guests} will be migrated back: {guests}.',
   willStart: '{count} {count:guest|guests} will be started: {guests}.',
   colocatedGuestsMove: 'Because of a keep-together rule, HA will also move {guests}.',

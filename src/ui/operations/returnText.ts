@@ -1,4 +1,5 @@
 import type { MessageFormat } from '../../base/messageCatalog.ts';
+import type { IntentClient } from '../../client/intentClient.ts';
 import { guestLabel, type NamedGuest } from '../../contract/guestName.ts';
 import type { Guest } from '../../contract/model/guests/guest.ts';
 import type { OperationStep } from '../../contract/operate/operationRoutes.ts';
@@ -43,6 +44,24 @@ export function returnLines(
     ...(moved.length === 0 ? [] : [nodeImpactMessages.migrationDowntime()]),
     ...summarize(namesOf('start'), nodeImpactMessages.willStart),
   ];
+}
+
+/** Returns why Proxmox would refuse each guest's return. That cannot be checked while the node is in maintenance mode. */
+export async function readReturnRefusals(
+  client: Pick<IntentClient, 'checkSteps'>,
+  cluster: string,
+  steps: readonly OperationStep[],
+  guestOf: GuestLookup,
+): Promise<string[]> {
+  const moves = steps.flatMap(({ depends_on: _, ...step }) => (step.operation === 'migrate' ? step : []));
+  if (moves.length === 0 || steps.some(isLeavingMaintenance)) return [];
+  const checks = await client.checkSteps(cluster, moves);
+  return moves.flatMap((step, index) => {
+    const { verdict, message } = checks[index] ?? {};
+    return verdict === 'refused'
+      ? nodeImpactMessages.cannotReturn({ guest: stepLabel(step, guestOf), reason: message ?? '' })
+      : [];
+  });
 }
 
 /** Returns whether a step is the one that the steps for the guests wait for. */

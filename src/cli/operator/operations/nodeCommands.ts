@@ -21,7 +21,7 @@ import {
   withStoppedUsers,
 } from '../../../ui/operations/drainText.ts';
 import { nodeConfirmation } from '../../../ui/operations/operationConfirmation.ts';
-import { returnLines } from '../../../ui/operations/returnText.ts';
+import { readReturnRefusals, returnLines } from '../../../ui/operations/returnText.ts';
 import { reportOpenRisks, withAcceptRisk } from '../../acceptRisk.ts';
 import { printNotes } from '../../commandLine.ts';
 import { confirm, showsPreviews } from '../../confirm.ts';
@@ -104,13 +104,15 @@ export const returnCommand = defineCommand(withNode, async (server, [node = ''],
   const cluster = await clusterOfNodes(server, [node], options.cluster);
   const steps = (await server.returnSteps(cluster, node)).map((step) => accepting(step, options.acceptRisk));
   const { guests } = await readGuests(server, '', cluster);
-  const lines = returnLines(steps, (vmid) => guests.find((guest) => guest.vmid === vmid));
+  const guestOf = (vmid: number) => guests.find((guest) => guest.vmid === vmid);
+  const refusals = await readReturnRefusals(server, cluster, steps, guestOf);
+  const lines = [...refusals, ...returnLines(steps, guestOf)];
   lines.push(...previewLines(await fetchPreview(server, cluster, steps), Number.POSITIVE_INFINITY));
   if (options.dryRun || steps.length === 0) {
     printResult(options, { steps: steps.map(toWireStep) }, () =>
       steps.length === 0 ? [operationCommandMessages.nothingToReturn({ node })] : lines,
     );
-    return exitCodes.ok;
+    return refusals.length === 0 ? exitCodes.ok : exitCodes.blocked;
   }
   printNotes(...lines);
   await confirm(nodeConfirmation(operationCommandMessages.returnTitle({ node }), node), options);

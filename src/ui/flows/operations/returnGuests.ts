@@ -6,6 +6,7 @@ import {
   findColocatedGuests,
   isInMaintenance,
   isLeavingMaintenance,
+  readReturnRefusals,
   returnLines,
   stepLabel,
 } from '../../operations/returnText.ts';
@@ -68,7 +69,10 @@ async function confirmSteps(
   const findings = consequenceFindings(await fetchPreview(active.intent, cluster, steps));
   const title = operationCommandMessages.returnTitle({ node });
   const guestOf = (vmid: number) => context.model.guest(context.model.guestId(clusterId, vmid));
-  const lines = returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps));
+  const lines = [
+    ...(await readReturnRefusals(active.intent, cluster, steps, guestOf)),
+    ...returnLines(steps, guestOf, findColocatedGuests(context.model, clusterId, node, steps)),
+  ];
   const guestSteps = steps.filter((step) => !isLeavingMaintenance(step));
   const choice = await confirmOnCluster(
     context,

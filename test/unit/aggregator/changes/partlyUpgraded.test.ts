@@ -13,6 +13,7 @@ import {
   findingsOf,
 } from '../../../../src/aggregator/changes/workflows/operations/migrationTargets.ts';
 import type { NodeSubject } from '../../../../src/aggregator/changes/workflows/operations/nodeSubject.ts';
+import { guestLabel } from '../../../../src/contract/guestName.ts';
 import type { ParsedDiff } from '../../../../src/contract/intent/diff.ts';
 import { localResourceMessages } from '../../../../src/ha/localResources/localResourceMessages.ts';
 import { parseMigrationCheck } from '../../../../src/pve/migrationPreconditions.ts';
@@ -105,6 +106,30 @@ describe('a cluster that is partly upgraded', () => {
   it('drains an older node to one from which the guest can return', async () => {
     assert.deepEqual(await drainStep(await startCluster(['9.2', '9.3', '9.2'], false)), ['migrate', 'n3']);
     assert.deepEqual(await drainStep(await startCluster(['9.2', '9.3', '9.3'], false)), ['migrate', 'n2']);
+  });
+
+  it('warns that the guest of the last older node cannot return, unless the run updates that node', async () => {
+    for (const [releases, isWarned] of [
+      [['9.2', '9.3', '9.3'], true],
+      [['9.2', '9.3', '9.2'], false],
+    ] as const) {
+      const rig = await startCluster(releases, false);
+      const { intentCluster, clock } = rig.cluster;
+      const warning = migrationCheckMessages.cannotReturn({
+        node: 'n1',
+        guests: guestLabel({ ...guest, name: rig.cluster.actualState.guests.get(100)?.name }),
+      });
+      const drain = await rig.settle(assessDrain(intentCluster.api, 'n1', clock, null));
+      const previews = [
+        drain?.plan,
+        await rig.preview({ mode: 'reboot' }),
+        await rig.preview({ mode: 'update' }),
+      ];
+      assert.deepEqual(
+        previews.map((preview) => JSON.stringify(preview).includes(warning)),
+        [isWarned, isWarned, false],
+      );
+    }
   });
 
   it('blocks the plan of a clone only from a newer node to an older one', async () => {

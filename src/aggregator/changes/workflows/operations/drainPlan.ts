@@ -3,7 +3,12 @@ import { forEachBounded } from '../../../../base/forEachBounded.ts';
 import { joinSentences } from '../../../../base/text.ts';
 import type { DrainPlan, DrainStep } from '../../../../contract/operate/drain.ts';
 import { worstFirst } from '../../../../contract/operate/finding.ts';
-import { about, explain, explanationsOf } from '../../../../contract/operate/findingCatalog.ts';
+import {
+  about,
+  type ExplainedFinding,
+  explain,
+  explanationsOf,
+} from '../../../../contract/operate/findingCatalog.ts';
 import { effectsOf } from '../../../../contract/operate/operations.ts';
 import { finding } from '../../../../ha/localResources/placementQuery.ts';
 import { checkOutage } from '../../../../ha/prediction/checkOutage.ts';
@@ -16,6 +21,7 @@ import { stopWarnings } from '../../checks/feasibility/stopWarnings.ts';
 import { checkMessages } from '../../checks/findings/findingMessages.ts';
 import { guardEffects } from '../../checks/guards/guardEffects.ts';
 import { type ReadableCluster, readOutageInputs } from '../../checks/guards/nodes/readOutageInputs.ts';
+import { formatGuests } from '../../checks/guards/nodes/stoppedGuests.ts';
 import { guardMove } from '../../checks/guards/replicas/haMoves.ts';
 import { ChangeRejectedError } from '../../facts/changeRejectedError.ts';
 import type { GuestFacts } from '../../facts/cluster/clusterFacts.ts';
@@ -30,11 +36,13 @@ import { withStorageUsers } from './drainStorageUsers.ts';
 import { migrationCheckMessages } from './migrationCheckMessages.ts';
 import {
   assessMigration,
+  findingsOf,
   guestBlocker,
   type MigrationAssessment,
   type MigrationQuery,
 } from './migrationTargets.ts';
 import { readRemainingGuests } from './remainingGuests.ts';
+import { hindersReturn } from './targetRanking.ts';
 
 /** Plans the migrations and shutdowns that empty a node. */
 
@@ -91,7 +99,7 @@ export async function planDrain(
 
 /**
  * Like {@link planDrain}, without the risks of powering off the node. Also returns the guests that were not assessed
- * because they are locked or unreadable.
+ * because they are locked or unreadable, and the warning about those that could not return to an older node.
  *
  * @param updatedNodes the nodes that will be updated before the drain.
  */
@@ -101,7 +109,11 @@ export async function assessDrain(
   clock: Clock,
   snapshot: ClusterSnapshot | null,
   updatedNodes: readonly string[] = [],
-): Promise<{ readonly plan: DrainPlan; readonly undeterminedVmids: ReadonlySet<number> } | null> {
+): Promise<{
+  readonly plan: DrainPlan;
+  readonly noReturn: readonly ExplainedFinding[];
+  readonly undeterminedVmids: ReadonlySet<number>;
+} | null> {
   const probe = new ClusterProbe(api);
   const facts = await probe.facts();
   const found = facts.nodes.find(({ name }) => name === node);
@@ -179,12 +191,22 @@ export async function assessDrain(
   const refills = willRefill ? [migrationCheckMessages.haRebalances.finding({ node })] : [];
   steps.sort((a, b) => stepOrder.indexOf(a.action) - stepOrder.indexOf(b.action));
   const served = await withStorageUsers(probe, steps);
+  const targets = new Map(steps.map(({ vmid, target }) => [vmid, target]));
+  const stranded = running.filter(({ vmid, kind }) => {
+    const target = targets.get(vmid);
+    const chosen = assessed.get(haSid(kind, vmid))?.targets.find(({ query }) => query.target.name === target);
+    return chosen !== undefined && findingsOf(chosen).some(hindersReturn);
+  });
+  const noReturn =
+    stranded.length === 0
+      ? []
+      : [migrationCheckMessages.cannotReturn.finding({ node, guests: formatGuests(stranded) })];
   const plan = {
     node,
     steps: served.steps,
     stopped: guestsOnNode.length - running.length,
-    warnings: explanationsOf([...served.findings, ...refills]),
-    ranked_findings: [...served.findings, ...drainFindings(served.steps), ...refills],
+    warnings: explanationsOf([...served.findings, ...refills, ...noReturn]),
+    ranked_findings: [...served.findings, ...drainFindings(served.steps), ...refills, ...noReturn],
   };
   // Like a lock, the state of a replica is temporary.
   const isHeldByReplica = (vmid: number, { targets }: MigrationAssessment): boolean =>
@@ -193,7 +215,7 @@ export async function assessDrain(
   const undetermined = [...migrations].filter(
     ([vmid, found]) => typeof found === 'string' || found.lock !== null || isHeldByReplica(vmid, found),
   );
-  return { plan, undeterminedVmids: new Set(undetermined.map(([vmid]) => vmid)) };
+  return { plan, noReturn, undeterminedVmids: new Set(undetermined.map(([vmid]) => vmid)) };
 }
 
 /**

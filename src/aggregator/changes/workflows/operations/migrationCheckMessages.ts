@@ -22,6 +22,11 @@ export const migrationCheckMessages = defineFindings('migrationCheck', {
   targetViolatesNodeAffinity: "{node} is not allowed by the guest's HA node affinity rule.",
   targetRejected:
     'Proxmox does not allow {node} as the target ({reasons}). The migration dialog in Proxmox shows the details.',
+  cannotReturn: later(
+    'Way back',
+    'Only after {node} is updated',
+    '{guests} can return to {node} only after that node has been updated.',
+  ),
   returnNeedsUpdate: 'The guest can return to {node} only after that node has been updated.',
 
   liveMigration: 'live migration',

@@ -1,4 +1,5 @@
 import type { DrainStep } from '../../../../contract/operate/drain.ts';
+import type { ExplainedFinding } from '../../../../contract/operate/findingCatalog.ts';
 import type { ClusterSnapshot } from '../../../../ha/prediction/clusterSnapshot.ts';
 import { isPlacementConfigMissing } from '../../../../ha/prediction/missingInputs.ts';
 import { simulateDrain } from '../../../../ha/prediction/simulateRounds.ts';
@@ -14,6 +15,8 @@ export interface GuestPlan {
   /** The guests that are locked or could not be read. Their `action` is meaningless. */
   readonly undetermined: GuestState[];
   readonly stoppedCount: number | null;
+  /** The warning about the guests that cannot return unless the node is updated. */
+  readonly noReturn: readonly ExplainedFinding[];
 }
 
 /**
@@ -34,7 +37,12 @@ export async function planGuests(
   const isUndetermined = ({ vmid }: GuestState): boolean => assessment?.undeterminedVmids.has(vmid) === true;
   const guests = all.filter((guest) => !isUndetermined(guest));
   if (snapshot !== null) predictHaTargets(guests, node, snapshot);
-  return { guests, undetermined: all.filter(isUndetermined), stoppedCount: assessment?.plan.stopped ?? null };
+  return {
+    guests,
+    undetermined: all.filter(isUndetermined),
+    stoppedCount: assessment?.plan.stopped ?? null,
+    noReturn: assessment?.noReturn ?? [],
+  };
 }
 
 /** Returns the key in `plan.accepted` that records the user's consent to restart a container for its migration. */

@@ -68,9 +68,9 @@ export async function planNode(
 ): Promise<NodePlan> {
   const { cluster, liveState, settings } = inputs;
   const { mode } = settings;
-  const { guests, undetermined, stoppedCount } =
+  const { guests, undetermined, stoppedCount, noReturn } =
     updates === null
-      ? { guests: [], undetermined: [], stoppedCount: null }
+      ? { guests: [], undetermined: [], stoppedCount: null, noReturn: [] }
       : await planGuests(cluster, node, settings.acceptsRisks, mode === 'update' ? earlierNodes : []);
   const bootGuests = updates === null ? [] : await readBootGuests(liveState.probe, node);
   const maintenance = maintenanceReason({ name: node, guests }, mode, liveState.facts, inputs.haOptions);
@@ -111,6 +111,10 @@ export async function planNode(
     warnings: [
       ...unstartableMessages(false),
       ...served.warnings,
+      ...(mode === 'reboot' ? noReturn : []).map((finding) => ({
+        ...messages.guestsStayAway.message({ reason: finding.explanation }),
+        finding,
+      })),
       ...(updates === null ? [] : updateWarnings(updates, inputs)),
       ...bootWarnings(bootGuests, node),
       ...(stoppedEarly.length === 0

@@ -120,6 +120,7 @@ export const previewMessages = defineFindings('rollingPreview', {
     'Maintenance mode for {nodes}',
     'You will have to enable and disable HA maintenance mode for {nodes} in a terminal. Otherwise, HA would keep guests on the node during the update.',
   ),
+  guestsStayAway: '{reason} Run a rolling update instead of a reboot.',
   stoppedBeforeUpdate: outage(
     'Downtime',
     '{count} {count:guest is|guests are} down for the whole update of {node}',
