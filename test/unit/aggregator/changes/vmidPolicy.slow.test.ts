@@ -190,7 +190,7 @@ describe('a datacenter with the option next-id', function () {
     assert.equal(await suggest(), 105);
   });
 
-  it('names the range as the obstacle of a restore once Proxmox finds no VMID in it', async () => {
+  it('names the range as the obstacle once Proxmox finds no VMID in it', async () => {
     await watch({ ...unique, lower: 100, upper: 104 });
     const backup = await guestLives(site).backUp(101);
     const { findings } = await site.request<RestorePreview>('POST', '/operate/restore-preview', {
@@ -201,6 +201,7 @@ describe('a datacenter with the option next-id', function () {
       findings.some(({ code }) => code === 'vmid_not_allowed'),
       JSON.stringify(findings),
     );
+    assert.equal(await reasonOf(clone()), 'vmid_not_allowed');
   });
 
   it('fails a clone for which the enforced range has no VMID left', async () => {

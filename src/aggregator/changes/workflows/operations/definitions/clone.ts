@@ -5,7 +5,6 @@ import { clone as declaration } from '../../../../../contract/operate/guest/clon
 import { HttpFailure } from '../../../../../http/httpFailure.ts';
 import { orNull } from '../../../../../http/orNull.ts';
 import { type GuestAddress, guestPath } from '../../../../../pve/api/paths.ts';
-import { pveApi } from '../../../../../pve/api/pveApi.ts';
 import { cloneSourceFindings } from '../../../checks/feasibility/diskAccessFindings.ts';
 import { newVmidFindings } from '../../../checks/feasibility/newVmidFindings.ts';
 import { preflightMessages } from '../../../checks/feasibility/preflightMessages.ts';
@@ -16,7 +15,7 @@ import { changeResult } from '../../../execution/changeResult.ts';
 import { parseSentRecord } from '../../../execution/runs/sentRecord.ts';
 import { identifyCloneTask } from '../../../execution/tasks/cloneTask.ts';
 import { ClusterProbe, readGuestConfig } from '../../../facts/cluster/clusterProbe.ts';
-import { isVmidFree } from '../../../facts/cluster/vmidAvailability.ts';
+import { isVmidFree, readNextVmid } from '../../../facts/cluster/vmidAvailability.ts';
 import type { ClusterApi } from '../../../facts/clusterAccess.ts';
 import { runFurtherCall } from '../furtherCall.ts';
 import { applicabilityBlocker, guestOperation } from '../guestOperation.ts';
@@ -69,11 +68,13 @@ export const clone = guestOperation(declaration, {
     if (targetProblem !== null) return targetProblem;
     const [{ values: existingConfig }, newid] = await Promise.all([
       readGuestConfig(api, node, kind, vmid),
-      options.newid ?? pveApi.nextVmid.read(api),
+      options.newid ?? readNextVmid(api),
     ]);
     if (guest.status !== 'stopped' && existingConfig.tpmstate0 !== undefined)
       return { code: 'guest_running', message: preflightMessages.tpmNotClonable() };
     const probe = new ClusterProbe(api);
+    if (options.newid === undefined && (await probe.vmidState(Number(newid))) === 'outOfRange')
+      return (await newVmidFindings(probe, Number(newid)))[0] ?? null;
     const [diskProblem] = await cloneSourceFindings(probe, node, existingConfig);
     if (diskProblem !== undefined) return diskProblem;
     const path = `${guestPath(node, kind, vmid)}/clone`;
