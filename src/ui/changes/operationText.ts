@@ -24,9 +24,11 @@ export function runTitle(
   const [firstItem] = results;
   if (firstItem === undefined || !isOperationName(firstItem.op)) return null;
   if (createsOneGuest(results)) return runTitle({ results: [firstItem] }, formatGuest);
-  const count = countSubjects(results);
-  const formatCount = isNodeItem(firstItem) ? runStateMessages.nodeCount : runStateMessages.guestCount;
-  const subject = count === 1 ? itemLabel(firstItem, formatGuest) : formatCount({ count });
+  // A step on a node can prepare those on guests, as in a return from maintenance mode.
+  const guests = results.filter((item) => !isNodeItem(item));
+  const count = countSubjects(guests.length > 0 ? guests : results);
+  const formatCount = guests.length > 0 ? runStateMessages.guestCount : runStateMessages.nodeCount;
+  const subject = count === 1 ? itemLabel(guests[0] ?? firstItem, formatGuest) : formatCount({ count });
   const [first = '', second, third] = new Set(
     results.flatMap(({ op }) =>
       isOperationName(op) ? [operations[op].shortTitle ?? operationName(op)] : [],

@@ -38,6 +38,11 @@ describe('a run of operations', () => {
     assert.deepEqual(summarize(node('pve3')), [`${wake} ${pve3}`, `${pve3}: Awake.`]);
   });
 
+  it('counts its guests in the title, and not the node that it prepares for them', () => {
+    const [title] = summarize(node('pve3'), guest(101), guest(102));
+    assert.ok(title?.endsWith(runStateMessages.guestCount({ count: 2 })), title ?? '');
+  });
+
   it('is summarized with counts, the first failure and the canceled steps', () => {
     const rejected = { status: 'failed', outcome: 'refused', message: 'It is locked. Nothing was done.' };
     const canceled = { status: 'cancelled', outcome: null, message: null };
