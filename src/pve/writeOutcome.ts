@@ -47,5 +47,7 @@ export function mayHaveTakenEffect(failure: HttpFailure): boolean {
   if (notExecutedCodes.has(failure.code)) return false;
   if (failure.code === 'nodeUnreachable') return failure.httpStatus !== 595;
   if (failure.code !== 'httpError') return true;
-  return [502, 504].includes(failure.httpStatus ?? 0) || /\/etc\/pve\/.*Input\/output error/.test(failure.message);
+  return (
+    [502, 504].includes(failure.httpStatus ?? 0) || /\/etc\/pve\/.*Input\/output error/.test(failure.message)
+  );
 }

@@ -1,5 +1,5 @@
-import { SyncOptionsUnreadableError } from '../../../../src/aggregator/netbox/pluginSettings/pluginEndpoints.ts';
 import assert from 'node:assert/strict';
+import { SyncOptionsUnreadableError } from '../../../../src/aggregator/netbox/pluginSettings/pluginEndpoints.ts';
 import { registerEndpoint, registeredFleet } from '../../../support/netbox/netboxEndpoint.ts';
 import { settingsPath } from '../../../support/netbox/netboxFields.ts';
 import { update } from '../../../support/netbox/netboxFleet.ts';

@@ -1,4 +1,3 @@
-import { keepsAddress } from '../guards/duplicates/addressRisks.ts';
 import { isDiskKey, isVolumeKey } from '../../../../base/deviceKeys.ts';
 import { holdsGuestData, isOnStorage, parseDisk, parseDisks, sizeGibOf } from '../../../../base/guestDisk.ts';
 import { parsePropertyString } from '../../../../base/propertyString.ts';
@@ -16,6 +15,7 @@ import type { ClusterProbe } from '../../facts/cluster/clusterProbe.ts';
 import { cloneSourceFindings } from '../feasibility/diskAccessFindings.ts';
 import { machineFindings } from '../feasibility/machineFindings.ts';
 import { blocked, type CheckResult, warning } from '../findings/checkResult.ts';
+import { keepsAddress } from '../guards/duplicates/addressRisks.ts';
 import { withBootDisk } from '../settings/bootDisk.ts';
 import { ipConfigOf } from '../settings/cloudInit.ts';
 import { driveRemoval, misplacedCloudInitDrive, withoutDrive } from '../settings/cloudInitDrive.ts';

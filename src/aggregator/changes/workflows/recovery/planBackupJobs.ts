@@ -1,4 +1,3 @@
-import { type BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { groupBy } from '../../../../base/groupBy.ts';
 import { holdsGuestData } from '../../../../base/guestDisk.ts';
 import { compareNatural } from '../../../../base/text.ts';
@@ -7,6 +6,7 @@ import { defaultBackupSchedule } from '../../../../contract/operate/guest/backup
 import type { NewBackupJob } from '../../../../contract/operate/newBackupJob.ts';
 import { keepAll, normalizeRetention } from '../../../../contract/operate/retention.ts';
 import { attachedPrefix } from '../../../../domain/backups/attachCommand.ts';
+import type { BackupJobRecord } from '../../../../pve/clusterRecords.ts';
 import { mayBeSameStorage } from '../../../collect/backups/scheduledJob.ts';
 import { blocked, note, warning } from '../../checks/findings/checkResult.ts';
 import { findExposingJob } from '../../checks/guards/backups/findExposedBackups.ts';
@@ -100,18 +100,28 @@ function hasBackupsOn({ listings }: PlanContext, vmid: number, storage: string |
  * Returns the former jobs to put back, or `undefined` for a new one. A guest that an existing job includes lacks only the
  * jobs that still list its former VMID.
  */
-function missingJobs({ choices, jobs }: PlanContext, { draft }: JobMember, including: readonly BackupJobRecord[]): readonly (SavedJob | undefined)[] {
+function missingJobs(
+  { choices, jobs }: PlanContext,
+  { draft }: JobMember,
+  including: readonly BackupJobRecord[],
+): readonly (SavedJob | undefined)[] {
   const formerJobs = draft.guest.setup?.backupJobs;
   if (including.length === 0) return (choices.former_jobs ? formerJobs : undefined) ?? [undefined];
   if (choices.source !== choices.target) return [];
-  const lapsed = (formerJobs ?? []).filter(({ id }) => jobs.some((job) => job.id === id && job.enabled !== false && !including.includes(job)));
+  const lapsed = (formerJobs ?? []).filter(({ id }) =>
+    jobs.some((job) => job.id === id && job.enabled !== false && !including.includes(job)),
+  );
   if (choices.former_jobs) return lapsed;
   for (const { id } of lapsed) addFindings(draft, warning('job_left', messages.jobLeft.finding({ job: id })));
   return [];
 }
 
 /** Also adds the findings about the existing jobs that will include the guest. */
-async function mayGetJob(context: PlanContext, { draft, guest }: JobMember, jobs: readonly BackupJobRecord[]): Promise<boolean> {
+async function mayGetJob(
+  context: PlanContext,
+  { draft, guest }: JobMember,
+  jobs: readonly BackupJobRecord[],
+): Promise<boolean> {
   const {
     probe,
     choices: { backup_storage: chosen },
