@@ -64,7 +64,7 @@ describe('the ability to destroy a guest', () => {
       '/cluster/backup/{job} enabled vmid exclude',
       // `delete` removes the last exclusion of the job.
       '/cluster/backup/{job} vmid exclude delete',
-      '/cluster/replication id type target schedule rate comment',
+      '/cluster/replication id type target schedule rate comment skip-freeze-fs',
       '/cluster/replication/{job} disable digest',
       '/cluster/replication/{job} disable digest',
       '/cluster/replication/{job} schedule digest',
