@@ -157,7 +157,7 @@ export const auditedCalls: Readonly<Record<string, AuditedCall>> = {
   'PUT /cluster/replication/{id}': {
     sends: ['disable', 'schedule'],
     requires: { digest: anyValue },
-    omits: ['comment', 'rate'],
+    omits: ['comment', 'rate', 'skip-freeze-fs'],
   },
   'DELETE /cluster/replication/{id}': {
     omits: ['force'],
