@@ -40,7 +40,8 @@ describeOnEngines('the migration of stored logs', (stores) => {
     const location = await stores.next();
     const store = await stores.open(location);
     await fill(store);
-    await sql`delete from kysely_migration where name = '045ScrubbedLogs'`.execute(store.db);
+    await store.db.schema.alterTable('notification_channels').dropColumn('preferred_owner').execute();
+    await sql`delete from kysely_migration where name >= '045ScrubbedLogs'`.execute(store.db);
     return stores.open(location);
   }
 
